@@ -32,7 +32,7 @@ x-variables: &variables
   HOLDFAST_COLLECTOR: http://collector:4318
   DATA_DIR: ""
   HOLDFAST_SECRETS: /secrets
-  CLUSTER_KEY: "{secret:cluster-key}"
+  CLUSTER_KEY_FILE: /secrets/cluster-key
   HOLDFAST_TRUSTED_NETWORK: "true"
 x-postgres: &postgres
   image: postgres:17-bookworm
@@ -118,8 +118,8 @@ x-redis: &redis
       exec redis-server - <<CONF
       bind $$HOST
       dir /data
-      requirepass $$(cat /secrets/redis-password)
-      masterauth $$(cat /secrets/redis-password)
+      requirepass $$(cat /secrets/*redis-password)
+      masterauth $$(cat /secrets/*redis-password)
       save ""
       bind-source-addr $$HOST
       maxmemory 128mb
@@ -134,7 +134,7 @@ x-redis: &redis
     test:
       - CMD-SHELL
       - |-
-        bash -euc 'export REDISCLI_AUTH=$$(cat /secrets/redis-password)
+        bash -euc 'export REDISCLI_AUTH=$$(cat /secrets/*redis-password)
         redis-cli -h "$$HOST" cluster info | grep -q cluster_state:ok'
     interval: 5s
     timeout: 3s
@@ -157,24 +157,65 @@ services:
       driver: json-file
       options:
         max-size: 10m
+    user: "0:0"
+    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
     network_mode: none
-    entrypoint:
-      - bash
-      - -euc
-      - |
-        cd /data
-        for name in cluster-key postgres-password database-password redis-password; do
-          if [ -s $$name ]; then continue; fi
-          od -An -N32 -tx1 /dev/urandom | tr -d ' \n' > new
-          sync new && mv new $$name && sync .
-        done
+    command: [holdfast, secrets]
+    environment:
+      DATA_DIR: /data
+      HOLDFAST_SHARES: |
+        /shares/registry cluster-key
+        /shares/registry registry-redis-password
+        /shares/echo-a cluster-key
+        /shares/echo-b cluster-key
+        /shares/kvs cluster-key
+        /shares/toystore-catalog cluster-key
+        /shares/toystore-order cluster-key
+        /shares/toystore cluster-key
+        /shares/authen cluster-key
+        /shares/authen database-password.authen
+        /shares/chat cluster-key
+        /shares/chat database-password.chat
+        /shares/chat redis-password
+        /shares/booking cluster-key
+        /shares/booking database-password.booking
+        /shares/analytics cluster-key
+        /shares/gateway cluster-key
+        /shares/gateway database-password.gateway
+        /shares/collector cluster-key
+        /shares/console cluster-key
+        /shares/postgres.cluster postgres-password
+        /shares/postgres.cluster database-password.authen
+        /shares/postgres.cluster database-password.chat
+        /shares/postgres.cluster database-password.booking
+        /shares/postgres.cluster database-password.gateway
+        /shares/redis.registry registry-redis-password
+        /shares/redis.cluster redis-password
     healthcheck:
       disable: true
-    volumes: [secrets:/data]
+    volumes:
+      - secrets:/data
+      - secrets-registry:/shares/registry
+      - secrets-echo-a:/shares/echo-a
+      - secrets-echo-b:/shares/echo-b
+      - secrets-kvs:/shares/kvs
+      - secrets-toystore-catalog:/shares/toystore-catalog
+      - secrets-toystore-order:/shares/toystore-order
+      - secrets-toystore:/shares/toystore
+      - secrets-authen:/shares/authen
+      - secrets-chat:/shares/chat
+      - secrets-booking:/shares/booking
+      - secrets-analytics:/shares/analytics
+      - secrets-gateway:/shares/gateway
+      - secrets-collector:/shares/collector
+      - secrets-console:/shares/console
+      - secrets-postgres.cluster:/shares/postgres.cluster
+      - secrets-redis.registry:/shares/redis.registry
+      - secrets-redis.cluster:/shares/redis.cluster
   registry:
     <<: *app
     command: [holdfast, run, registry]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-registry:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -183,11 +224,11 @@ services:
     environment:
       <<: *variables
       PORT: "8500"
-      REDIS_URL: redis://:{secret:redis-password}@registry-redis:6379
+      REDIS_URL: redis://:{secret:registry-redis-password}@registry-redis:6379
   echo-a-1:
     <<: *app
     command: [holdfast, run, echo-a-1]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-echo-a:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -201,7 +242,7 @@ services:
   echo-a-2:
     <<: *app
     command: [holdfast, run, echo-a-2]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-echo-a:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -215,7 +256,7 @@ services:
   echo-b-1:
     <<: *app
     command: [holdfast, run, echo-b-1]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-echo-b:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -229,7 +270,7 @@ services:
   kvs-1:
     <<: *app
     command: [holdfast, run, kvs-1]
-    volumes: [secrets:/secrets:ro, kvs-1:/data]
+    volumes: [secrets-kvs:/secrets:ro, kvs-1:/data]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -246,7 +287,7 @@ services:
   kvs-2:
     <<: *app
     command: [holdfast, run, kvs-2]
-    volumes: [secrets:/secrets:ro, kvs-2:/data]
+    volumes: [secrets-kvs:/secrets:ro, kvs-2:/data]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -263,7 +304,7 @@ services:
   kvs-3:
     <<: *app
     command: [holdfast, run, kvs-3]
-    volumes: [secrets:/secrets:ro, kvs-3:/data]
+    volumes: [secrets-kvs:/secrets:ro, kvs-3:/data]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -280,7 +321,7 @@ services:
   toystore-catalog-1:
     <<: *app
     command: [holdfast, run, toystore-catalog-1]
-    volumes: [secrets:/secrets:ro, toystore-catalog-1:/data]
+    volumes: [secrets-toystore-catalog:/secrets:ro, toystore-catalog-1:/data]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -295,7 +336,7 @@ services:
   toystore-order-1:
     <<: *app
     command: [holdfast, run, toystore-order-1]
-    volumes: [secrets:/secrets:ro, toystore-order-1:/data]
+    volumes: [secrets-toystore-order:/secrets:ro, toystore-order-1:/data]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -312,7 +353,7 @@ services:
   toystore-order-2:
     <<: *app
     command: [holdfast, run, toystore-order-2]
-    volumes: [secrets:/secrets:ro, toystore-order-2:/data]
+    volumes: [secrets-toystore-order:/secrets:ro, toystore-order-2:/data]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -329,7 +370,7 @@ services:
   toystore-order-3:
     <<: *app
     command: [holdfast, run, toystore-order-3]
-    volumes: [secrets:/secrets:ro, toystore-order-3:/data]
+    volumes: [secrets-toystore-order:/secrets:ro, toystore-order-3:/data]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -346,7 +387,7 @@ services:
   toystore-1:
     <<: *app
     command: [holdfast, run, toystore-1]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-toystore:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -360,7 +401,7 @@ services:
   authen-1:
     <<: *app
     command: [holdfast, run, authen-1]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-authen:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -373,11 +414,11 @@ services:
     environment:
       <<: *variables
       PORT: "8200"
-      HOLDFAST_POSTGRES: postgres://app:{secret:database-password}@postgres-1:5432,postgres-2:5432,postgres-3:5432/authen
+      HOLDFAST_POSTGRES: postgres://app_authen:{secret:database-password.authen}@postgres-1:5432,postgres-2:5432,postgres-3:5432/authen
   authen-2:
     <<: *app
     command: [holdfast, run, authen-2]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-authen:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -390,11 +431,11 @@ services:
     environment:
       <<: *variables
       PORT: "8200"
-      HOLDFAST_POSTGRES: postgres://app:{secret:database-password}@postgres-1:5432,postgres-2:5432,postgres-3:5432/authen
+      HOLDFAST_POSTGRES: postgres://app_authen:{secret:database-password.authen}@postgres-1:5432,postgres-2:5432,postgres-3:5432/authen
   chat-1:
     <<: *app
     command: [holdfast, run, chat-1]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-chat:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -419,12 +460,12 @@ services:
     environment:
       <<: *variables
       PORT: "8210"
-      HOLDFAST_POSTGRES: postgres://app:{secret:database-password}@postgres-1:5432,postgres-2:5432,postgres-3:5432/chat
+      HOLDFAST_POSTGRES: postgres://app_chat:{secret:database-password.chat}@postgres-1:5432,postgres-2:5432,postgres-3:5432/chat
       HOLDFAST_REDIS: redis://:{secret:redis-password}@redis-1:6379,redis://:{secret:redis-password}@redis-2:6379,redis://:{secret:redis-password}@redis-3:6379,redis://:{secret:redis-password}@redis-4:6379,redis://:{secret:redis-password}@redis-5:6379,redis://:{secret:redis-password}@redis-6:6379
   chat-2:
     <<: *app
     command: [holdfast, run, chat-2]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-chat:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -449,12 +490,12 @@ services:
     environment:
       <<: *variables
       PORT: "8210"
-      HOLDFAST_POSTGRES: postgres://app:{secret:database-password}@postgres-1:5432,postgres-2:5432,postgres-3:5432/chat
+      HOLDFAST_POSTGRES: postgres://app_chat:{secret:database-password.chat}@postgres-1:5432,postgres-2:5432,postgres-3:5432/chat
       HOLDFAST_REDIS: redis://:{secret:redis-password}@redis-1:6379,redis://:{secret:redis-password}@redis-2:6379,redis://:{secret:redis-password}@redis-3:6379,redis://:{secret:redis-password}@redis-4:6379,redis://:{secret:redis-password}@redis-5:6379,redis://:{secret:redis-password}@redis-6:6379
   chat-3:
     <<: *app
     command: [holdfast, run, chat-3]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-chat:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -479,12 +520,12 @@ services:
     environment:
       <<: *variables
       PORT: "8210"
-      HOLDFAST_POSTGRES: postgres://app:{secret:database-password}@postgres-1:5432,postgres-2:5432,postgres-3:5432/chat
+      HOLDFAST_POSTGRES: postgres://app_chat:{secret:database-password.chat}@postgres-1:5432,postgres-2:5432,postgres-3:5432/chat
       HOLDFAST_REDIS: redis://:{secret:redis-password}@redis-1:6379,redis://:{secret:redis-password}@redis-2:6379,redis://:{secret:redis-password}@redis-3:6379,redis://:{secret:redis-password}@redis-4:6379,redis://:{secret:redis-password}@redis-5:6379,redis://:{secret:redis-password}@redis-6:6379
   booking-1:
     <<: *app
     command: [holdfast, run, booking-1]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-booking:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -497,11 +538,11 @@ services:
     environment:
       <<: *variables
       PORT: "8220"
-      HOLDFAST_POSTGRES: postgres://app:{secret:database-password}@postgres-1:5432,postgres-2:5432,postgres-3:5432/booking
+      HOLDFAST_POSTGRES: postgres://app_booking:{secret:database-password.booking}@postgres-1:5432,postgres-2:5432,postgres-3:5432/booking
   booking-2:
     <<: *app
     command: [holdfast, run, booking-2]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-booking:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -514,11 +555,11 @@ services:
     environment:
       <<: *variables
       PORT: "8220"
-      HOLDFAST_POSTGRES: postgres://app:{secret:database-password}@postgres-1:5432,postgres-2:5432,postgres-3:5432/booking
+      HOLDFAST_POSTGRES: postgres://app_booking:{secret:database-password.booking}@postgres-1:5432,postgres-2:5432,postgres-3:5432/booking
   analytics-1:
     <<: *app
     command: [holdfast, run, analytics-1]
-    volumes: [secrets:/secrets:ro, analytics-1:/data]
+    volumes: [secrets-analytics:/secrets:ro, analytics-1:/data]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -534,7 +575,7 @@ services:
     <<: *app
     command: [holdfast, run, gateway]
     ports: [127.0.0.1:8000:8000]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-gateway:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -547,11 +588,12 @@ services:
     environment:
       <<: *variables
       PORT: "8000"
-      DATABASE_URL: postgres://app:{secret:database-password}@postgres-1:5432,postgres-2:5432,postgres-3:5432/gateway
+      HOLDFAST_SYSTEMS: echo,kvs,toystore,barbershop
+      DATABASE_URL: postgres://app_gateway:{secret:database-password.gateway}@postgres-1:5432,postgres-2:5432,postgres-3:5432/gateway
   collector:
     <<: *app
     command: [holdfast, run, collector]
-    volumes: [secrets:/secrets:ro, collector:/data]
+    volumes: [secrets-collector:/secrets:ro, collector:/data]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -565,7 +607,7 @@ services:
     <<: *app
     command: [holdfast, run, console]
     ports: [127.0.0.1:8600:8600]
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-console:/secrets:ro]
     depends_on:
       secrets:
         condition: service_completed_successfully
@@ -585,7 +627,7 @@ services:
       NODE: postgres-1
     volumes:
       - postgres-1:/var/lib/postgresql/data
-      - secrets:/secrets:ro
+      - secrets-postgres.cluster:/secrets:ro
       - postgres-2:/others/postgres-2:ro
       - postgres-3:/others/postgres-3:ro
   postgres-2:
@@ -595,7 +637,9 @@ services:
       PGDATA: /var/lib/postgresql/data/cluster
       PRIMARY: postgres://postgres@postgres-1:5432,postgres-2:5432,postgres-3:5432/postgres?target_session_attrs=primary&connect_timeout=3
       NODE: postgres-2
-    volumes: [postgres-2:/var/lib/postgresql/data, secrets:/secrets:ro]
+    volumes:
+      - postgres-2:/var/lib/postgresql/data
+      - secrets-postgres.cluster:/secrets:ro
   postgres-3:
     <<: *postgres
     environment:
@@ -603,7 +647,9 @@ services:
       PGDATA: /var/lib/postgresql/data/cluster
       PRIMARY: postgres://postgres@postgres-1:5432,postgres-2:5432,postgres-3:5432/postgres?target_session_attrs=primary&connect_timeout=3
       NODE: postgres-3
-    volumes: [postgres-3:/var/lib/postgresql/data, secrets:/secrets:ro]
+    volumes:
+      - postgres-3:/var/lib/postgresql/data
+      - secrets-postgres.cluster:/secrets:ro
   postgres-setup:
     <<: *postgres
     restart: "no"
@@ -612,19 +658,32 @@ services:
       - -euc
       - |
         export PGPASSWORD=$$(cat /secrets/postgres-password)
-        psql -q -v ON_ERROR_STOP=1 -d "$$PRIMARY" <<'SQL'
-        \set password `cat /secrets/database-password`
-        SELECT 'CREATE ROLE app LOGIN IN ROLE pg_read_all_stats' WHERE to_regrole('app') IS NULL \gexec
-        ALTER ROLE app PASSWORD :'password';
-        SELECT format('CREATE DATABASE %I OWNER app', name)
-          FROM unnest('{authen,chat,booking,gateway}'::text[]) name
-          WHERE name NOT IN (SELECT datname FROM pg_database) \gexec
+        sql() { psql -q -v ON_ERROR_STOP=1 -v name=$$name -v role=app_$$name -d "$${PRIMARY/postgres\?/$$1?}"; }
+        names="authen chat booking gateway"
+        earlier=$$(psql -Atd "$$PRIMARY" -c "SELECT datname FROM pg_database WHERE datdba = to_regrole('app')")
+        for name in $$earlier $$names; do sql postgres <<'SQL'
+        SET client_min_messages = warning;
+        SELECT format('CREATE ROLE %I IN ROLE pg_read_all_stats', :'role')
+          WHERE to_regrole(quote_ident(:'role')) IS NULL \gexec
+        SELECT format('CREATE DATABASE %I', :'name')
+          WHERE :'name' NOT IN (SELECT datname FROM pg_database) \gexec
+        ALTER DATABASE :"name" OWNER TO :"role";
+        REVOKE ALL ON DATABASE :"name" FROM PUBLIC;
+        SELECT format('GRANT %I TO app', :'role'), 'ALTER ROLE app PASSWORD NULL'
+          WHERE to_regrole('app') IS NOT NULL \gexec
         SQL
+        done
+        for name in $$names; do sql $$name <<'SQL'
+        \set password `cat /secrets/database-password.:name`
+        ALTER ROLE :"role" LOGIN PASSWORD :'password';
+        SELECT format('REASSIGN OWNED BY app TO %I', :'role') WHERE to_regrole('app') IS NOT NULL \gexec
+        SQL
+        done
     healthcheck:
       disable: true
     environment:
       PRIMARY: postgres://postgres@postgres-1:5432,postgres-2:5432,postgres-3:5432/postgres?target_session_attrs=primary&connect_timeout=3
-    volumes: [secrets:/secrets:ro]
+    volumes: [secrets-postgres.cluster:/secrets:ro]
     depends_on:
       postgres-1:
         condition: service_healthy
@@ -652,8 +711,8 @@ services:
         exec redis-server - <<CONF
         bind $$HOST
         dir /data
-        requirepass $$(cat /secrets/redis-password)
-        masterauth $$(cat /secrets/redis-password)
+        requirepass $$(cat /secrets/*redis-password)
+        masterauth $$(cat /secrets/*redis-password)
         save ""
         appendonly yes
         CONF
@@ -661,7 +720,7 @@ services:
       test:
         - CMD-SHELL
         - |-
-          bash -euc 'export REDISCLI_AUTH=$$(cat /secrets/redis-password)
+          bash -euc 'export REDISCLI_AUTH=$$(cat /secrets/*redis-password)
           redis-cli -h "$$HOST" ping | grep -q PONG'
       interval: 5s
       timeout: 3s
@@ -672,43 +731,43 @@ services:
     environment:
       HOST: 0.0.0.0
       NODE: registry-redis
-    volumes: [registry-redis:/data, secrets:/secrets:ro]
+    volumes: [registry-redis:/data, secrets-redis.registry:/secrets:ro]
   redis-1:
     <<: *redis
     environment:
       HOST: 0.0.0.0
       NODE: redis-1
-    volumes: [redis-1:/data, secrets:/secrets:ro]
+    volumes: [redis-1:/data, secrets-redis.cluster:/secrets:ro]
   redis-2:
     <<: *redis
     environment:
       HOST: 0.0.0.0
       NODE: redis-2
-    volumes: [redis-2:/data, secrets:/secrets:ro]
+    volumes: [redis-2:/data, secrets-redis.cluster:/secrets:ro]
   redis-3:
     <<: *redis
     environment:
       HOST: 0.0.0.0
       NODE: redis-3
-    volumes: [redis-3:/data, secrets:/secrets:ro]
+    volumes: [redis-3:/data, secrets-redis.cluster:/secrets:ro]
   redis-4:
     <<: *redis
     environment:
       HOST: 0.0.0.0
       NODE: redis-4
-    volumes: [redis-4:/data, secrets:/secrets:ro]
+    volumes: [redis-4:/data, secrets-redis.cluster:/secrets:ro]
   redis-5:
     <<: *redis
     environment:
       HOST: 0.0.0.0
       NODE: redis-5
-    volumes: [redis-5:/data, secrets:/secrets:ro]
+    volumes: [redis-5:/data, secrets-redis.cluster:/secrets:ro]
   redis-6:
     <<: *redis
     environment:
       HOST: 0.0.0.0
       NODE: redis-6
-    volumes: [redis-6:/data, secrets:/secrets:ro]
+    volumes: [redis-6:/data, secrets-redis.cluster:/secrets:ro]
   elasticsearch:
     image: docker.elastic.co/elasticsearch/elasticsearch:8.19.4
     profiles: [elk]
@@ -784,6 +843,23 @@ services:
       - logstash:/usr/share/logstash/data
 volumes:
   secrets: {}
+  secrets-registry: {}
+  secrets-echo-a: {}
+  secrets-echo-b: {}
+  secrets-kvs: {}
+  secrets-toystore-catalog: {}
+  secrets-toystore-order: {}
+  secrets-toystore: {}
+  secrets-authen: {}
+  secrets-chat: {}
+  secrets-booking: {}
+  secrets-analytics: {}
+  secrets-gateway: {}
+  secrets-collector: {}
+  secrets-console: {}
+  secrets-postgres.cluster: {}
+  secrets-redis.registry: {}
+  secrets-redis.cluster: {}
   kvs-1: {}
   kvs-2: {}
   kvs-3: {}

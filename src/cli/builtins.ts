@@ -82,6 +82,7 @@ export const builtins: readonly Builtin[] = [
     ],
     examples: [
       ['npx holdfast certs', 'one certificate, called cluster; run it again to renew it'],
+      ['npx holdfast certs orders operator', 'for service identity: a service, and the CLI and console'],
       ['npx holdfast certs gateway --hosts shop.test', 'one for the gateway to terminate TLS with'],
     ],
     load: async () => (await import('./commands/certs.ts')).run,
@@ -159,6 +160,15 @@ export const builtins: readonly Builtin[] = [
     options: [['--warm', 'in an image build: start each service once, to fill the compile cache']],
     examples: [['npx holdfast run gateway', 'in the foreground, with the routes of the config']],
     load: async () => (await import('./commands/run.ts')).run,
+  },
+  {
+    name: 'secrets',
+    args: '[rotate]',
+    summary: 'in the Compose container of that name: create the secrets, or replace the cluster key',
+    group: deploying,
+    yieldsToSystem: true,
+    examples: [['docker compose run --rm secrets holdfast secrets rotate', 'with no restart']],
+    load: async () => (await import('./commands/secrets.ts')).run,
   },
   {
     name: 'ps',

@@ -1,4 +1,4 @@
-import { keyHeader } from 'holdfast/std';
+import { keyHeaders } from 'holdfast/service';
 import type { SystemCommand } from 'holdfast/topology';
 
 /** `holdfast barbershop admin anna`: any user who can run this on the machine can create the first admin. */
@@ -14,7 +14,7 @@ export const admin: SystemCommand = {
     }
     const address = addressOf('authen');
     const url = `${address}/_holdfast/admins/${encodeURIComponent(username)}`;
-    const headers = clusterKey === undefined ? {} : { [keyHeader]: clusterKey };
+    const headers = keyHeaders(clusterKey);
     let response: Response;
     try {
       response = await fetch(url, { method: 'PUT', headers, signal: AbortSignal.timeout(10_000) });

@@ -1,7 +1,7 @@
 /** The order of src: a folder may import from earlier rows only, never from its own row or a later one. */
 export const ranks: readonly (readonly string[])[] = [
   ['foundation/std'],
-  ['foundation/tls'],
+  ['foundation/tls', 'foundation/cluster-key'],
   ['foundation/host', 'foundation/schema'],
   ['foundation/telemetry'],
   ['network/http1', 'network/link', 'network/grpc'],

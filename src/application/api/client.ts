@@ -1,3 +1,4 @@
+import { currentKey } from '../../foundation/cluster-key/index.ts';
 import { differenceOf, type Schema, toJson, validateJson } from '../../foundation/schema/index.ts';
 import { HoldfastError, keyHeader } from '../../foundation/std/index.ts';
 import type { Calls, RequestOptions, ResponsePreferences } from '../../network/calls/index.ts';
@@ -43,7 +44,7 @@ export function createClient<A extends Api>(
     if (options.cookies !== undefined) headers.cookie = encodeCookies(options.cookies);
     if (user !== undefined) headers[userHeader] = user;
     if (clusterKey !== undefined) {
-      if (user !== undefined || !binding.isPublic) headers[keyHeader] = clusterKey;
+      if (user !== undefined || !binding.isPublic) headers[keyHeader] = currentKey(clusterKey);
       // Outside the cluster, the gateway would drop the header and a browser would need a preflight for it.
       if (binding.params.length > 0) headers[operationHeader] = `${api.name}.${name}`;
     }

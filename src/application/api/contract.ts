@@ -24,6 +24,8 @@ export interface FileTerms {
 export interface Operation {
   /** The public route. Without one the operation is `POST /rpc/<name>` behind the cluster key. */
   readonly http?: `${Method} /${string}` | undefined;
+  /** Under service identity, the services that may call an operation without `http`. By default all may. */
+  readonly callers?: readonly string[] | undefined;
   /** Whether the handler gets a verified `user`. The default is `none`. */
   readonly auth?: 'none' | 'optional' | 'required' | undefined;
   readonly input?: Schema | undefined;

@@ -1,5 +1,5 @@
 import { isSchema } from '../../foundation/schema/index.ts';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { areCallers, HoldfastError } from '../../foundation/std/index.ts';
 import {
   type ApiOptions,
   type Binding,
@@ -77,7 +77,7 @@ function optionsProblem(options: ApiOptions): string | undefined {
 const operationOptions = [
   ...['http', 'auth', 'input', 'output', 'status', 'errors', 'invalidStatus', 'headers', 'cookies'],
   ...['responseHeaders', 'stream', 'cursor', 'upload', 'download', 'rawBody', 'idempotencyKey'],
-  ...['ignoresBody', 'inputIn', 'abortable', 'idempotent', 'timeoutMs', 'summary'],
+  ...['ignoresBody', 'inputIn', 'abortable', 'idempotent', 'timeoutMs', 'summary', 'callers'],
 ];
 
 function routeProblem({ name, path, params, auth, operation }: Binding): string | undefined {
@@ -90,6 +90,9 @@ function routeProblem({ name, path, params, auth, operation }: Binding): string 
   if (reservedPaths.test(path)) return `uses ${path}, which is reserved`;
   if (!['none', 'optional', 'required'].includes(auth)) {
     return `needs auth to be none, optional or required, not "${auth}"`;
+  }
+  if (operation.callers !== undefined && (http !== undefined || !areCallers(operation.callers))) {
+    return 'needs callers to be a list of service names, and no http route, which every client can reach';
   }
   if (inputIn !== 'query') return `needs inputIn to be 'query', not "${inputIn}"`;
   if (params.length > 0 && input === undefined) return `needs an input with the field ${params[0]}`;

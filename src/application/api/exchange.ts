@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { parseCookie, type SerializeOptions, stringifySetCookie } from 'cookie';
+import { callerOf } from '../../foundation/tls/index.ts';
 import type { EndpointHeaders, EndpointRequest } from '../service/index.ts';
 import { isRedirect, type Operation } from './contract.ts';
 
@@ -9,6 +10,8 @@ export interface OperationRequest {
   /** The request headers, with lower-case names. */
   readonly headers: IncomingHttpHeaders;
   readonly cookies: Readonly<Record<string, string | undefined>>;
+  /** Under service identity, the service that sent the request: `gateway` for a client's request. */
+  readonly caller?: string | undefined;
   /** The connection's addresses, as for `gateways.clientOf(request)`. A call over a link has none. */
   readonly socket: {
     readonly remoteAddress: string | undefined;
@@ -49,7 +52,13 @@ const noCookies = {};
 export function requestOf(method: string, { headers, socket }: EndpointRequest): OperationRequest {
   const cookies = headers.cookie === undefined ? noCookies : parseCookie(headers.cookie);
   const { remoteAddress, localAddress, localPort } = socket ?? {};
-  return { method, headers, cookies, socket: { remoteAddress, localAddress, localPort } };
+  return {
+    method,
+    headers,
+    cookies,
+    caller: callerOf({ socket }),
+    socket: { remoteAddress, localAddress, localPort },
+  };
 }
 
 /** Headers that the server writes itself. */

@@ -1,4 +1,5 @@
-import { HoldfastError, ignore, keyHeader } from '../../foundation/std/index.ts';
+import { keyHeaders } from '../../foundation/cluster-key/index.ts';
+import { HoldfastError, ignore } from '../../foundation/std/index.ts';
 import type { Calls, Discovery, Instance } from '../../network/calls/index.ts';
 import { CallContext } from '../../network/calls/serving/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
@@ -146,7 +147,7 @@ export class Notifier {
     for (const topic of topics) if (peer.unsent.size < limits.topicsMax) peer.unsent.add(topic);
     if (isBusy) return;
     const { name, env, host } = this.#context;
-    const headers = env.clusterKey === undefined ? undefined : { [keyHeader]: env.clusterKey };
+    const headers = keyHeaders(env.clusterKey);
     // The deadline of the request that called `notify` does not apply.
     while (peer.unsent.size > 0) {
       const json = [...peer.unsent];

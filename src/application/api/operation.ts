@@ -4,6 +4,7 @@ import {
   type Endpoint,
   type EndpointRequest,
   type EndpointResponse,
+  everyService,
   type ServiceContext,
   wantsEnvelope,
 } from '../service/index.ts';
@@ -56,6 +57,7 @@ export function endpointOf(binding: Binding, handler: AnyHandler, parts: Operati
     method,
     path,
     isInternal: !isPublic,
+    callers: { names: operation.callers ?? everyService, option: `the callers of ${binding.name}` },
     needsHttp: hasOwnBody(operation),
     readsBody: upload !== undefined || (rawBody === true && !(input && hasBody)),
     ignoresBody: operation.ignoresBody === true,
@@ -99,7 +101,8 @@ class ServedOperation {
     refuseForgery(api, operation, request, users);
     if (operation.rawBody)
       request = { ...request, rawBody: await must(transfers, 'transfers').rawBody(raw) };
-    const user = auth === 'none' ? undefined : await must(users, 'users').identify(request, this.#binding);
+    const user =
+      auth === 'none' ? undefined : await must(users, 'users').identify(request, this.#binding, raw);
     if (user === undefined && auth === 'required') return challengeOf(api, must(users, 'users'));
     if (Object.hasOwn(authorize, name) && (await authorize[name]?.(user, raw.params)) !== true)
       throw new HoldfastError('permission_denied', 'You are not allowed to do that.');

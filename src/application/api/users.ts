@@ -1,5 +1,7 @@
 import { cookiesAllowedHeader, HoldfastError } from '../../foundation/std/index.ts';
 import {
+  callerCheck,
+  type EndpointRequest,
   type EndpointResponse,
   isCrossSiteWrite,
   keyCheck,
@@ -14,7 +16,7 @@ export interface Users {
   /** Whether the service has its own `authenticate`. */
   readonly isOwn: boolean;
   /** Returns undefined for an anonymous request, and rejects with `unauthenticated` for a forged one. */
-  identify(request: OperationRequest, binding: Binding): Promise<AnyUser | undefined>;
+  identify(request: OperationRequest, binding: Binding, raw: EndpointRequest): Promise<AnyUser | undefined>;
   close(): void;
 }
 
@@ -31,14 +33,17 @@ export async function openUsers(
 ): Promise<Users> {
   const { clusterKey } = context.env;
   const hasKey = keyCheck(clusterKey);
+  const checkCaller = callerCheck(context.allowed?.users, 'allow.users, who may pass on a user');
   const users = authenticate ? ownUsers(authenticate) : await gatewayUsers(service, context);
   return {
     ...users,
-    async identify(request, binding) {
+    async identify(request, binding, raw) {
       const named = request.headers[userHeader];
-      if (named === undefined) return users.identify(request, binding);
-      if (clusterKey !== undefined && hasKey(request.headers))
+      if (named === undefined) return users.identify(request, binding, raw);
+      if (clusterKey !== undefined && hasKey(request.headers)) {
+        checkCaller(raw);
         return decodeUser(String(named), users.isOwn);
+      }
       const text = 'A call on behalf of a user needs the cluster key: set CLUSTER_KEY for both services.';
       throw new HoldfastError('unauthenticated', text);
     },

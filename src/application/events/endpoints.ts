@@ -1,5 +1,14 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
-import type { Endpoint, ServiceContext } from '../service/index.ts';
+import { operatorIdentity } from '../../foundation/tls/index.ts';
+import {
+  callerOf,
+  checkClaim,
+  type Endpoint,
+  type EndpointRequest,
+  everyService,
+  internalEndpoint,
+  type ServiceContext,
+} from '../service/index.ts';
 import { resolveDeadLetters } from './consumer/dead-letters.ts';
 import { limits } from './limits.ts';
 import type { Producer } from './producer/producer.ts';
@@ -24,9 +33,21 @@ export function eventEndpoints({ service, producer, status }: Parts, context: Se
       context.log.info(`${action} dead letters`, { id, count });
       return { count };
     });
+  const readers = { names: context.allowed?.events ?? everyService, option: 'allow.events' };
+  // Another service needs only the head of the log. Dead letters hold the events of third services.
+  const statusFor = async (request: EndpointRequest): Promise<EventsStatus> => ({
+    ...(await status()),
+    ...(![undefined, service, operatorIdentity].includes(callerOf(request)) && { consumers: [] }),
+  });
+  const pullFor = (request: EndpointRequest): Promise<unknown> => {
+    const pull = pullIn(Object(request.body));
+    // A pull moves the position up to which events may be deleted.
+    checkClaim(request, pull.consumer.split('/')[0] ?? '');
+    return publishing().pull(pull);
+  };
   return [
-    internal('GET', eventsPath, status),
-    internal('POST', feedPath, (body) => publishing().pull(pullIn(body))),
+    internalEndpoint('GET', eventsPath, statusFor, readers),
+    internalEndpoint('POST', feedPath, pullFor, readers),
     resolve('retry'),
     resolve('skip'),
     internal('POST', `${eventsPath}/forget`, async ({ id }) => {
@@ -42,12 +63,7 @@ function internal(
   path: string,
   handle: (body: Record<string, unknown>) => Promise<unknown>,
 ): Endpoint {
-  return {
-    method,
-    path,
-    isInternal: true,
-    handle: async ({ body }) => ({ status: 200, body: await handle(Object(body)) }),
-  };
+  return internalEndpoint(method, path, ({ body }) => handle(Object(body)));
 }
 
 function pullIn(body: Record<string, unknown>): Pull {

@@ -1,5 +1,6 @@
+import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { describeProblems, validateJson } from '../../foundation/schema/index.ts';
-import { HoldfastError, keyHeader } from '../../foundation/std/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import type { RequestOptions } from '../../network/calls/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import type { EventType, Received } from './event.ts';
@@ -49,7 +50,7 @@ export function openFeed<const Types extends readonly EventType[]>(
   if (source === undefined || on.some((type) => type.source !== source))
     throw new HoldfastError('invalid_argument', `The feed ${consumer} needs events of one service.`);
   const types = new Map(on.map((type) => [type.name, type.payload]));
-  const headers = env.clusterKey === undefined ? undefined : { [keyHeader]: env.clusterKey };
+  const headers = keyHeaders(env.clusterKey);
   const timeoutMs = limits.waitMs + limits.responseGraceMs;
   const send = async (request: RequestOptions): Promise<unknown> => {
     const terms = { headers, timeoutMs, attemptTimeoutMs: timeoutMs, idempotent: true };

@@ -1,4 +1,5 @@
-import { HoldfastError, keyHeader } from '../../foundation/std/index.ts';
+import { keyHeaders } from '../../foundation/cluster-key/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import type { RequestOptions } from '../../network/calls/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { consumerStatus } from './consumer/dead-letters.ts';
@@ -71,8 +72,13 @@ export async function open(
   return { endpoints: eventEndpoints({ service, producer, status }, scope), close };
 }
 
+const hints: Readonly<Record<number, string>> = {
+  403: ' Does it list this service in allow.events?',
+  404: ' Does it list events in "publishes"?',
+};
+
 function puller(send: SendPull, { env: { clusterKey } }: ServiceContext): WorkerParts['pull'] {
-  const headers = clusterKey === undefined ? undefined : { [keyHeader]: clusterKey };
+  const headers = keyHeaders(clusterKey);
   const timeoutMs = limits.waitMs + limits.responseGraceMs;
   const terms = {
     method: 'POST',
@@ -85,7 +91,7 @@ function puller(send: SendPull, { env: { clusterKey } }: ServiceContext): Worker
   return async (source, json, signal) => {
     const response = await send(source, { ...terms, json, signal });
     if (response.status === 200) return response.json() as Page;
-    const hint = response.status === 404 ? ' Does it list events in "publishes"?' : '';
+    const hint = hints[response.status] ?? '';
     throw new HoldfastError('unavailable', `${source} responded with status ${response.status}.${hint}`);
   };
 }

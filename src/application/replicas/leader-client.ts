@@ -1,5 +1,6 @@
+import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import type { Timer } from '../../foundation/host/index.ts';
-import { drive, HoldfastError, keyHeader, unreachable } from '../../foundation/std/index.ts';
+import { drive, HoldfastError, unreachable } from '../../foundation/std/index.ts';
 import type { CallResponse, Calls, Instance } from '../../network/calls/index.ts';
 import { CallContext, currentContext } from '../../network/calls/serving/index.ts';
 import type { ServiceContext } from '../service/index.ts';
@@ -64,7 +65,7 @@ export class LeaderClient {
 
   constructor({ host, log, env, callsBy }: ServiceContext, options: LeaderClientOptions) {
     this.#options = { ...options, host, log };
-    this.#headers = env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey };
+    this.#headers = keyHeaders(env.clusterKey);
     this.#calls = callsBy(this.#replicas);
     const core = new LeaderCore<Waiting>({ checkMs: options.checkMs ?? limits.leaderCheckMs });
     this.#step = drive(core, (effect) => this.#run(effect));

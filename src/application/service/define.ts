@@ -5,6 +5,7 @@ import type { Logger, Meter } from '../../foundation/telemetry/index.ts';
 import type { Calls, Discovery } from '../../network/calls/index.ts';
 import type { GrpcService } from '../../network/grpc/index.ts';
 import type { AnyTables, Database, DatabaseDefinition } from '../../storage/database/index.ts';
+import type { Allowed, Callers } from './callers.ts';
 import type { Upstreams } from './calls.ts';
 import type { Endpoint } from './endpoints.ts';
 import type { ServiceEnvironment, Variables } from './environment.ts';
@@ -38,8 +39,15 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
    * must close it.
    */
   callsBy(discovery: Discovery): Calls;
-  /** Guards an internal route: `app.put('/internal', { onRequest: requireKey }, ...)`. */
+  /**
+   * Guards an internal route: `app.put('/internal', { onRequest: requireKey }, ...)`. Under service identity
+   * it admits only the service itself and the operator.
+   */
   readonly requireKey: onRequestHookHandler;
+  /** Like `requireKey`, but under service identity it also admits these services. `'*'` admits every one. */
+  requireCaller(...services: Callers): onRequestHookHandler;
+  /** @internal The `allow` of the service's definition. */
+  readonly allowed?: Allowed | undefined;
   /**
    * Calls `end` when the service drains, to end long-lived responses such as event streams. If it returns a
    * promise, the drain waits for that as it does for a request.
@@ -110,6 +118,8 @@ export interface ServiceDefinition<Tables = AnyTables, Env extends VariablesSche
   readonly public?:
     | { readonly tls?: { readonly cert: string; readonly key: string } | undefined }
     | undefined;
+  /** Under service identity, the other services that may pass on users, run actions or read events. */
+  readonly allow?: Allowed | undefined;
   /** Metadata that each instance registers with: up to 32 short strings. */
   readonly metadata?: Readonly<Record<string, string>> | undefined;
   readonly limits?: Partial<ServiceLimits> | undefined;

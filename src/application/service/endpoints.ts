@@ -1,7 +1,10 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
-import type { FastifyInstance, FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { Callers } from './callers.ts';
+import type { ServiceEnvironment } from './environment.ts';
+import { keyGuard } from './key.ts';
 
 /** @internal */
 export interface EndpointRequest {
@@ -40,6 +43,8 @@ export interface Endpoint {
   readonly path: string;
   /** Whether it requires the cluster key. */
   readonly isInternal: boolean;
+  /** Under service identity, who may use an internal endpoint, and the option that lists them. */
+  readonly callers?: { readonly names: Callers | undefined; readonly option: string } | undefined;
   /** Whether it uses `http` of the request or `content` of the response, which a link cannot carry. */
   readonly needsHttp?: boolean;
   /** Whether the body is left unread, instead of being parsed as JSON. */
@@ -54,13 +59,22 @@ export interface Endpoint {
 export function addEndpoints(
   app: FastifyInstance,
   endpoints: readonly Endpoint[],
-  { requireKey }: { readonly requireKey: onRequestHookHandler },
+  { env }: { readonly env: Pick<ServiceEnvironment, 'clusterKey'> },
 ): void {
-  for (const { method, path, isInternal, needsHttp, readsBody, ignoresBody, handle } of endpoints) {
+  for (const {
+    method,
+    path,
+    isInternal,
+    callers,
+    needsHttp,
+    readsBody,
+    ignoresBody,
+    handle,
+  } of endpoints) {
     const route = {
       method,
       url: path,
-      onRequest: isInternal ? [requireKey] : [],
+      onRequest: isInternal ? [keyGuard(env.clusterKey, callers?.names, callers?.option)] : [],
       async handler(request: FastifyRequest, reply: FastifyReply) {
         const given = needsHttp ? withHttp(request, reply) : (request as EndpointRequest);
         const { status, headers, body, content } = await handle(given);
@@ -104,11 +118,13 @@ export function internalEndpoint(
   method: string,
   path: string,
   handle: (request: EndpointRequest) => Promise<unknown>,
+  callers?: Endpoint['callers'],
 ): Endpoint {
   return {
     method,
     path,
     isInternal: true,
+    callers,
     handle: async (request) => ({ status: 200, body: await handle(request) }),
   };
 }

@@ -1,3 +1,4 @@
+import { adoptKeyFile, adoptKeys, currentKey, isClusterKey } from '../../foundation/cluster-key/index.ts';
 import type { Breakage } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { LogFormat, LogLevel } from '../../foundation/telemetry/index.ts';
@@ -20,8 +21,13 @@ export interface ServiceEnvironment {
   readonly weight: number;
   /** `HOLDFAST_ZONE`: where it runs; callers prefer what is in their own zone. */
   readonly zone: string | undefined;
-  /** `CLUSTER_KEY`: required by internal endpoints. Never log it. */
+  /**
+   * `CLUSTER_KEY`, or the first key in `CLUSTER_KEY_FILE`: required by internal endpoints. Never log it. It
+   * changes with the file, so read it for each request, or use `keyHeaders`.
+   */
   readonly clusterKey: string | undefined;
+  /** `HOLDFAST_METRICS_TOKEN`: opens `/metrics` and nothing else. */
+  readonly metricsToken?: string | undefined;
   /** `HOLDFAST_FAULTS=on`: drills may inject faults. */
   readonly faults: boolean;
   /** `HOLDFAST_BREAK`: the deliberate bug to inject, to show that drills can fail. */
@@ -59,6 +65,11 @@ export function parseEnvironment(variables: Variables, listenOn = loopback): Ser
       return undefined;
     }
   };
+  const keys = { key: read('CLUSTER_KEY', parseKey), secondary: read('CLUSTER_KEY_SECONDARY', parseKey) };
+  if (keys.secondary !== undefined && !variables.CLUSTER_KEY)
+    problems.push('CLUSTER_KEY_SECONDARY needs CLUSTER_KEY, the key that is sent.');
+  const key =
+    read('CLUSTER_KEY_FILE', (file) => adoptKeyFile(file, keys.key)) ?? adoptKeys(keys.key, keys.secondary);
   const environment: ServiceEnvironment = {
     port: read('PORT', parsePort),
     host: read('HOST', parseHost) ?? listenOn,
@@ -68,7 +79,10 @@ export function parseEnvironment(variables: Variables, listenOn = loopback): Ser
     instance: read('HOLDFAST_INSTANCE', parseInstance),
     weight: read('HOLDFAST_WEIGHT', parseWeight) ?? 1,
     zone: read('HOLDFAST_ZONE', parseZone),
-    clusterKey: read('CLUSTER_KEY', parseKey),
+    get clusterKey() {
+      return key && currentKey(key);
+    },
+    metricsToken: read('HOLDFAST_METRICS_TOKEN', parseKey),
     faults: read('HOLDFAST_FAULTS', oneOf(['on', 'off'])) === 'on',
     broken: read('HOLDFAST_BREAK', (name) => name),
     dataFolder: read('HOLDFAST_DATA', String) ?? read('DATA_DIR', String),
@@ -135,7 +149,7 @@ function parseZone(text: string): string {
 }
 
 function parseKey(text: string): string {
-  if (/^[\x21-\x7e]{1,512}$/.test(text)) return text;
+  if (isClusterKey(text)) return text;
   throw new Error('must be printable ASCII without spaces, at most 512 characters.');
 }
 

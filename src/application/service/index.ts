@@ -1,6 +1,9 @@
+export { keyHeaders } from '../../foundation/cluster-key/index.ts';
+export { callerOf } from '../../foundation/tls/index.ts';
 export { currentTraceparent } from '../../network/calls/serving/index.ts';
 export { writeBatched } from './batching.ts';
 export { acceptBodies } from './body.ts';
+export { type Allowed, callerCheck, checkClaim, everyService } from './callers.ts';
 export { compressResponses, decompressBody } from './compression.ts';
 export { isCrossSiteWrite, refuseCrossSite } from './cross-site.ts';
 export type { DatabaseReport } from './database-command.ts';

@@ -1,49 +1,72 @@
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { hash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { onRequestHookHandler } from 'fastify';
+import { acceptedKeys } from '../../foundation/cluster-key/index.ts';
 import { HoldfastError, keyHeader } from '../../foundation/std/index.ts';
+import { type Callers, callerCheck } from './callers.ts';
 import { refuseCrossSite } from './cross-site.ts';
+import type { ServiceEnvironment } from './environment.ts';
 
 /**
  * Guards internal endpoints, as a route's `onRequest` hook: `app.put('/internal', { onRequest: requireKey },
- * ...)`. Without a cluster key all requests pass except cross-origin browser requests. The comparison takes
- * constant time.
+ * ...)`. Without a cluster key all requests pass except cross-origin browser requests. Under service
+ * identity, the caller must also be one of `callers`.
  */
-export function keyGuard(clusterKey: string | undefined): onRequestHookHandler {
-  if (clusterKey === undefined) return refuseCrossSite;
-  const isAllowed = keyCheck(clusterKey);
-  return (request, _reply, done) => {
-    if (isAllowed(request.headers)) {
-      done();
-      return;
+export function keyGuard(
+  clusterKey: string | undefined,
+  callers?: Callers,
+  list?: string,
+): onRequestHookHandler {
+  const hasKey = keyCheck(clusterKey);
+  const checkCaller = callerCheck(callers, list);
+  return function (request, reply, done) {
+    try {
+      if (!hasKey(request.headers)) {
+        const text = `This endpoint is internal: send the cluster key in the header ${keyHeader}.`;
+        throw new HoldfastError('unauthenticated', text);
+      }
+      checkCaller(request);
+    } catch (error) {
+      return done(error as HoldfastError);
     }
-    const text = `This endpoint is internal: send the cluster key in the header ${keyHeader}.`;
-    done(new HoldfastError('unauthenticated', text));
+    if (clusterKey === undefined) refuseCrossSite.call(this, request, reply, done);
+    else done();
   };
 }
 
-/** Like `keyGuard`, but also accepts the key as `Authorization: Bearer <key>`, for metrics scrapers. */
-export function scraperGuard(clusterKey: string | undefined): onRequestHookHandler {
-  const guard = keyGuard(clusterKey);
+const bearerOf = ({ authorization = '' }: IncomingHttpHeaders): string | undefined =>
+  /^Bearer +(\S+)$/i.exec(authorization)?.[1];
+
+export function hasMetricsToken(headers: IncomingHttpHeaders, token: string | undefined): boolean {
+  return token !== undefined && timingSafeEqual(digest(bearerOf(headers) ?? ''), digest(token));
+}
+
+/** Guards the metrics. A scraper sends the metrics token, or the key, as `Authorization: Bearer`. */
+export function scraperGuard({ clusterKey, metricsToken }: ServiceEnvironment): onRequestHookHandler {
+  const guard = keyGuard(clusterKey, [], 'the readers of its metrics: send HOLDFAST_METRICS_TOKEN');
   return function (request, reply, done) {
     const { headers } = request;
-    const bearer = /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1];
+    if (hasMetricsToken(headers, metricsToken)) return done();
+    const bearer = bearerOf(headers);
     if (bearer !== undefined) headers[keyHeader] ??= bearer;
     guard.call(this, request, reply, done);
   };
 }
 
-/** Whether a request, over HTTP or gRPC, brings the cluster key. Without one every request passes. */
+/**
+ * Whether a request, over HTTP or gRPC, brings the cluster key. Without one every request passes. The
+ * comparison takes constant time.
+ */
 export function keyCheck(clusterKey: string | undefined): (headers: IncomingHttpHeaders) => boolean {
   if (clusterKey === undefined) return () => true;
-  const expected = digest(clusterKey);
+  const only = [digest(clusterKey)];
   return (headers) => {
     const given = headers[keyHeader];
-    return typeof given === 'string' && timingSafeEqual(digest(given), expected);
+    if (typeof given !== 'string') return false;
+    const sent = digest(given);
+    return (acceptedKeys(clusterKey)?.map(digest) ?? only).some((each) => timingSafeEqual(sent, each));
   };
 }
 
 /** Hashing gives equal lengths, which the constant-time comparison needs. */
-function digest(key: string): Buffer {
-  return createHash('sha256').update(key).digest();
-}
+const digest = (key: string): Buffer => hash('sha256', key, 'buffer');

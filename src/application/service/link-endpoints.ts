@@ -1,15 +1,16 @@
 import { parse as parseQuery } from 'node:querystring';
+import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import type { Address, Connection, ConnectionHandlers } from '../../foundation/host/index.ts';
 import {
   AssertionFailure,
   authorityOf,
   envelopeType,
   ignore,
-  keyHeader,
   must,
   readAddress,
   userHeader,
 } from '../../foundation/std/index.ts';
+import { withPeerIdentity } from '../../foundation/tls/index.ts';
 import {
   CallContext,
   callLimits,
@@ -24,6 +25,7 @@ import {
   tooLargeStatus,
 } from '../../network/calls/serving/index.ts';
 import { Links, linkMagic, type Reply } from '../../network/link/index.ts';
+import { callerCheck } from './callers.ts';
 import type { Endpoint, EndpointHeaders, EndpointRequest } from './endpoints.ts';
 import { defaultErrorBody, toErrorResponse } from './errors.ts';
 import type { Serving } from './serving.ts';
@@ -48,13 +50,17 @@ export class LinkEndpoints {
   metadata: typeof linkMetadata | undefined;
   readonly #options: LinkEndpointsOptions;
   readonly #routes: ReadonlyMap<string, Endpoint>;
-  #links: Links | undefined;
+  /** Each calling service has links of its own, so that none can take the place of another's. */
+  readonly #links = new Map<string | undefined, Links>();
+  #registered: { readonly address: string; readonly session: string } | undefined;
   #isDraining = false;
 
   constructor(endpoints: readonly Endpoint[], options: LinkEndpointsOptions) {
     this.#options = options;
     const served = endpoints.filter(({ needsHttp }) => !needsHttp);
-    this.#routes = new Map(served.map((endpoint) => [`${endpoint.method} ${endpoint.path}`, endpoint]));
+    this.#routes = new Map(
+      served.map((endpoint) => [`${endpoint.method} ${endpoint.path}`, guarded(endpoint)]),
+    );
   }
 
   /** `registered` is the address that callers dial. */
@@ -62,37 +68,50 @@ export class LinkEndpoints {
     const address = authorityOf(registered);
     if (readAddress(address) === undefined) return;
     this.metadata = linkMetadata;
-    const { host, clusterKey } = this.#options;
-    const request = (_link: unknown, kind: number, payload: Uint8Array, reply: Reply): void => {
-      if (kind !== linkKinds.call || !this.#admit(payload, reply)) reply.refuse('Use HTTP.');
-    };
-    const listener = { up: ignore, down: ignore, message: ignore, request };
-    this.#links = new Links({ host, address, session, clusterKey, listener, limits: callLinkLimits });
+    this.#registered = { address, session };
   }
 
-  accept(connection: Connection): ConnectionHandlers {
-    if (this.#links !== undefined && !this.#isDraining) return this.#links.accept(connection);
-    connection.destroy();
-    return { received: ignore, closed: ignore };
+  accept(connection: Connection, caller: string | undefined): ConnectionHandlers {
+    const registered = this.#registered;
+    if (registered === undefined || this.#isDraining) {
+      connection.destroy();
+      return { received: ignore, closed: ignore };
+    }
+    const { host, clusterKey } = this.#options;
+    const socket = withPeerIdentity({}, caller);
+    const request = (_link: unknown, kind: number, payload: Uint8Array, reply: Reply): void => {
+      if (kind !== linkKinds.call || !this.#admit(payload, reply, socket)) reply.refuse('Use HTTP.');
+    };
+    const listener = { up: ignore, down: ignore, message: ignore, request };
+    const options = { host, ...registered, clusterKey, listener, limits: callLinkLimits };
+    const links = this.#links.get(caller) ?? new Links(options);
+    this.#links.set(caller, links);
+    return links.accept(connection);
   }
 
   drain(): void {
     this.#isDraining = true;
-    for (const link of this.#links?.links() ?? []) link.send(linkKinds.goAway, new Uint8Array(0));
+    for (const links of this.#links.values())
+      for (const link of links.links()) link.send(linkKinds.goAway, new Uint8Array(0));
   }
 
-  close(): Promise<void> {
-    return new Promise((resolve) => (this.#links === undefined ? resolve() : this.#links.close(resolve)));
+  async close(): Promise<void> {
+    this.#isDraining = true;
+    await Promise.all(
+      [...this.#links.values()].map((links) => new Promise<void>((done) => links.close(done))),
+    );
   }
 
-  #admit({ buffer, byteOffset, byteLength }: Uint8Array, reply: Reply): boolean {
+  #admit({ buffer, byteOffset, byteLength }: Uint8Array, reply: Reply, socket: object): boolean {
     const { host, limits, intake, requests } = this.#options;
     if (this.#isDraining || byteLength > limits.bodyBytesMax) return false;
     const lines = Buffer.from(buffer, byteOffset, byteLength).toString().split('\n') as LinkRequestLines;
     const [route, target, timeoutMs, attempt, traceparent, tracestate] = lines;
     const endpoint = this.#routes.get(route);
     const request =
-      endpoint && (lines.length === 8 || lines.length === 9) ? this.#parse(endpoint, lines) : undefined;
+      endpoint && (lines.length === 8 || lines.length === 9)
+        ? this.#parse(endpoint, lines, socket)
+        : undefined;
     if (endpoint === undefined || request === undefined || !intake.tryEnter()) return false;
     const startedAtMs = host.clock.nowMs();
     const leftMs = Math.min(Number(timeoutMs) || 0, callLimits.callTimeoutMsMax);
@@ -148,18 +167,22 @@ export class LinkEndpoints {
     }
   };
 
-  #parse({ path: template }: Endpoint, lines: LinkRequestLines): EndpointRequest | undefined {
+  #parse(
+    { path: template }: Endpoint,
+    lines: LinkRequestLines,
+    socket: object,
+  ): EndpointRequest | undefined {
     const [, target, , , , , user, json, key] = lines;
     if (suspiciousBody.test(json)) return undefined;
     const headers = {
       ...typedHeaders,
-      ...(user !== '' && { [userHeader]: user, [keyHeader]: this.#options.clusterKey }),
+      ...(user !== '' && { [userHeader]: user, ...keyHeaders(this.#options.clusterKey) }),
       ...(key !== undefined && { 'idempotency-key': key }),
     };
     try {
       const body: unknown = json === '' ? undefined : JSON.parse(json);
       if (target === template && !template.includes(':'))
-        return { params: empty, query: empty, headers, body };
+        return { params: empty, query: empty, headers, body, socket };
       const [path = '', search = ''] = target.split('?', 2);
       const segments = path.split('/');
       const params: Record<string, string> = {};
@@ -167,9 +190,21 @@ export class LinkEndpoints {
         if (name.startsWith(':')) params[name.slice(1)] = decodeURIComponent(segments[index] ?? '');
       }
       const query = parseQuery(search, '&', '=', { maxKeys: 0 }) as EndpointRequest['query'];
-      return { params, query, headers, body };
+      return { params, query, headers, body, socket };
     } catch {
       return undefined;
     }
   }
+}
+
+/** Adds the check of the caller, which over HTTP is part of the route's guard. */
+function guarded(endpoint: Endpoint): Endpoint {
+  const { isInternal, callers } = endpoint;
+  if (!isInternal) return endpoint;
+  const checkCaller = callerCheck(callers?.names, callers?.option);
+  const handle: Endpoint['handle'] = (request) => {
+    checkCaller(request);
+    return endpoint.handle(request);
+  };
+  return { ...endpoint, handle };
 }

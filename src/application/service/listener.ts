@@ -10,6 +10,7 @@ import { refusal } from './errors.ts';
 import { FirstBytes, startsWith } from './first-bytes.ts';
 import type { AcceptWebSocket, DirectPort, HttpFront, MakeFront } from './front.ts';
 import type { ServiceLimits } from './limits.ts';
+import type { OwnProtocol } from './own-protocol.ts';
 import type { PortTls } from './port-tls.ts';
 import { hasOneHost } from './target.ts';
 import type { RequestTelemetry } from './telemetry/requests.ts';
@@ -32,13 +33,6 @@ export interface ListenerOptions {
   /** For a front that serves the port. */
   readonly requests: RequestTelemetry | undefined;
   readonly tls?: PortTls | undefined;
-}
-
-/** A custom protocol beside HTTP, which gets the connections that begin with `magic`. */
-export interface OwnProtocol {
-  readonly magic: Uint8Array;
-  /** Takes the connection, its first bytes put back. */
-  readonly take: (socket: Socket) => void;
 }
 
 /**

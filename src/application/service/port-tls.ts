@@ -12,9 +12,10 @@ import {
 } from '../../foundation/tls/index.ts';
 import type { ClientErrors } from './client-errors.ts';
 import type { ServiceDefinition } from './define.ts';
-import { isLoopback } from './environment.ts';
+import { isLoopback, type ServiceEnvironment } from './environment.ts';
 import { refusal } from './errors.ts';
-import { isAlwaysAnswered } from './health.ts';
+import { isAlwaysAnswered, metricsPath } from './health.ts';
+import { hasMetricsToken } from './key.ts';
 
 const handshakeRecord = 0x16;
 const recordHeaderBytes = 5;
@@ -34,13 +35,15 @@ export class PortTls {
   readonly #members = new WeakSet<Socket>();
   readonly #files: CertificateFiles[] = [];
   readonly #log: Logger;
+  readonly #metricsToken: string | undefined;
 
   /** Returns undefined for a port without TLS. Throws `invalid_argument` if a file is unusable. */
-  static open(definition: ServiceDefinition, log: Logger): PortTls | undefined {
-    return clusterTls() || definition.public?.tls ? new PortTls(definition, log) : undefined;
+  static open(definition: ServiceDefinition, env: ServiceEnvironment, log: Logger): PortTls | undefined {
+    return clusterTls() || definition.public?.tls ? new PortTls(definition, env, log) : undefined;
   }
 
-  private constructor(definition: ServiceDefinition, log: Logger) {
+  private constructor(definition: ServiceDefinition, env: ServiceEnvironment, log: Logger) {
+    this.#metricsToken = env.metricsToken;
     this.#log = log;
     this.#isPublic = definition.public !== undefined;
     const cluster = clusterTls();
@@ -112,9 +115,11 @@ export class PortTls {
   }
 
   /** Returns why a request is refused, or undefined if its connection allows it. */
-  refusalOf({ socket, url = '' }: IncomingMessage): string | undefined {
+  refusalOf({ socket, method, headers, url = '' }: IncomingMessage): string | undefined {
     const access = this.accessOf(socket);
     if (access === 'member' || url === '/health' || url === '/ready') return undefined;
+    const isScrape = method === 'GET' && url === metricsPath && headers.upgrade === undefined;
+    if (isScrape && hasMetricsToken(headers, this.#metricsToken)) return undefined;
     const isInternal = isAlwaysAnswered(decodedPath(url));
     if (isInternal ? this.#forMembers === undefined : access === 'client') return undefined;
     return this.#isPublic && !isInternal

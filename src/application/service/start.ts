@@ -1,9 +1,9 @@
 import type { FastifyInstance } from 'fastify';
-import type { Accept } from '../../foundation/host/index.ts';
-import { type AssertionFailure, assert, must } from '../../foundation/std/index.ts';
+import { type AssertionFailure, must } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import type { Instance, InstanceState } from '../../network/calls/index.ts';
 import { addresseeMetadata, outsideContext } from '../../network/calls/serving/index.ts';
+import { type Callers, checkIdentity, everyService } from './callers.ts';
 import { addCallsRoute } from './calls.ts';
 import { ClientErrors } from './client-errors.ts';
 import { ServiceDatabase } from './database.ts';
@@ -26,6 +26,7 @@ import { PortListener } from './listener.ts';
 import { serviceLogger } from './logger.ts';
 import { addressOf, checkPort, checkRealHost, openPort } from './open-port.ts';
 import { noOutbound, openOutbound } from './outbound.ts';
+import { type AcceptFrom, ownProtocol } from './own-protocol.ts';
 import { plaintextWarning } from './plaintext.ts';
 import { PortTls } from './port-tls.ts';
 import { announcedHost, RegistrySide } from './registration.ts';
@@ -53,6 +54,7 @@ export async function startService(
 async function startOutside(definition: ServiceDefinition, options: StartOptions): Promise<RunningService> {
   const config = readVariables(definition.env ?? {}, options.env ?? {});
   const env = parseEnvironment(options.env ?? {}, options.listenOn);
+  checkIdentity(definition);
   const log = options.log ?? serviceLogger(definition, options.host, env);
   const service = new Service(definition, options, env, log);
   await service.start(config);
@@ -92,7 +94,7 @@ class Service implements RunningService {
     this.#env = env;
     this.name = definition.name;
     this.log = log;
-    this.#tls = PortTls.open(definition, log);
+    this.#tls = PortTls.open(definition, env, log);
     const limits = { ...defaultLimits, ...definition.limits, ...options.limits };
     const errorBody = withFallback(definition.errorBody, log);
     this.#limits = limits;
@@ -217,8 +219,11 @@ class Service implements RunningService {
       config,
       meter: this.#telemetry.meter,
       requireKey,
+      requireCaller: (...services) => keyGuard(this.#env.clusterKey, services),
+      allowed: this.#definition.allow,
       onDrain: (end) => this.#enders.push(end),
-      acceptConnections: (magic, accept) => this.#acceptConnections(magic, accept),
+      acceptConnections: (magic, accept) =>
+        this.#acceptConnections(magic, this.#definition.allow?.connections, accept),
       acceptWebSockets: (accept) =>
         must(this.#listener, 'WebSockets are accepted by what `http` sets up').acceptWebSockets(accept),
       handleMessage: messageHandler(host, this.#telemetry.requests),
@@ -255,7 +260,7 @@ class Service implements RunningService {
     const { LinkEndpoints } = await import('./link-endpoints.ts');
     const served = new LinkEndpoints(endpoints, { ...this.#serving, clusterKey: this.#env.clusterKey });
     this.#linkEndpoints = served;
-    this.#acceptConnections(served.magic, (connection) => served.accept(connection));
+    this.#acceptConnections(served.magic, everyService, served.accept.bind(served));
     this.#enders.push(() => served.drain());
   }
 
@@ -265,11 +270,10 @@ class Service implements RunningService {
     must(this.#listener, 'routes are set up by `http`').serveDirectly(direct.accept.bind(direct));
   }
 
-  #acceptConnections(magic: Uint8Array, accept: Accept): void {
+  #acceptConnections(magic: Uint8Array, callers: Callers | undefined, accept: AcceptFrom): void {
     const { network } = this.#options.host;
-    assert(network.adopt !== undefined, 'the host has sockets');
     const listener = must(this.#listener, 'connections are accepted by what `http` sets up');
-    listener.speak({ magic, take: (socket) => network.adopt?.(socket, accept) });
+    listener.speak(ownProtocol({ magic, callers, accept, network, log: this.log }));
   }
 
   async #createListener(context: ServiceContext): Promise<PortListener> {

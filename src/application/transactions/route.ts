@@ -1,5 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { HoldfastError, keyHeader } from '../../foundation/std/index.ts';
+import { keyHeaders } from '../../foundation/cluster-key/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import type { Coordinator, CoordinatorOptions } from './coordinator/coordinator.ts';
 import { hashKey, notFound } from './coordinator/log.ts';
@@ -157,7 +158,7 @@ async function findStatus(
   if (!isTransactionId(id)) throw notFound(id);
   const [record] = await coordinator.log.find([id]);
   if (record !== undefined) return statusOf(detailsOf(record));
-  const headers = env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey };
+  const headers = keyHeaders(env.clusterKey);
   const request = { path: `${paths.transactions}/${id}`, headers, timeoutMs: limits.participantTimeoutMs };
   const responses = await Promise.all(
     others.map((name) => calls.request(name, request).catch(() => undefined)),

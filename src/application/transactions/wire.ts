@@ -1,5 +1,6 @@
 import * as z from 'zod';
-import { HoldfastError, keyHeader, locksPath, transactionsPath } from '../../foundation/std/index.ts';
+import { keyHeaders } from '../../foundation/cluster-key/index.ts';
+import { HoldfastError, locksPath, transactionsPath } from '../../foundation/std/index.ts';
 import { internalPrefix, type ServiceContext } from '../service/index.ts';
 import type { Failure } from './core/record.ts';
 import type { Reach } from './core/saga.ts';
@@ -76,7 +77,7 @@ export async function post<Response>(
   service: string,
   request: { readonly path: string; readonly json: unknown; readonly timeoutMs: number },
 ): Promise<Response> {
-  const headers = env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey };
+  const headers = keyHeaders(env.clusterKey);
   const response = await calls.request(service, { ...request, method: 'POST', headers, idempotent: true });
   if (response.status === 200) return response.json() as Response;
   const text = `${service} responded with status ${response.status}: ${response.text().slice(0, 200)}`;

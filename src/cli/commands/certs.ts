@@ -1,21 +1,21 @@
-import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join, resolve } from 'node:path';
-import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { clusterServerName, describeCertificate } from '../../foundation/tls/index.ts';
-import { issueCertificate, type KeyPair } from '../../foundation/tls/issue/index.ts';
+import { describeError } from '../../foundation/std/index.ts';
+import { describeCertificate, identityHost } from '../../foundation/tls/index.ts';
+import { issueCertificate } from '../../foundation/tls/issue/index.ts';
+import { caDays, dayMs, memberHosts, openAuthority } from '../certificates.ts';
 import { exitCodes, type RunCommand } from '../invocation.ts';
+import { replaceFile } from '../replace-file.ts';
 import { findWorkspace, shown } from '../workspace.ts';
 
-const dayMs = 86_400_000;
-const caDays = 3_650;
 const defaultDays = 90;
-const defaultHosts = [clusterServerName, 'localhost', '127.0.0.1', '::1'];
+const sharedName = 'cluster';
 
 /** `holdfast certs [name...]`: creates the CA if there is none, and issues or renews each certificate. */
 export const run: RunCommand = async ({ args, options, folder, out, err }) => {
-  const names = args.length > 0 ? args : ['cluster'];
+  const names = args.length > 0 ? args : [sharedName];
   const days = Number(options.days ?? defaultDays);
   const hosts = options.hosts?.split(',').map((host) => host.trim());
   const problem = usageProblem(names, hosts ?? [], days);
@@ -32,14 +32,15 @@ export const run: RunCommand = async ({ args, options, folder, out, err }) => {
       const file = (name: string): string => join(home, commonName, name);
       const isRenewal = existsSync(file('tls.crt'));
       const kept = hosts ?? (isRenewal ? hostsOf(file('tls.crt')) : []);
-      const all = [...new Set([...defaultHosts, ...kept])];
+      const identity = commonName === sharedName ? [] : [identityHost(commonName)];
+      const all = [...new Set([...memberHosts, ...identity, ...kept])];
       const { cert, key } = issueCertificate({ commonName, hosts: all, notAfter, issuer });
       mkdirSync(file(''), { recursive: true });
       // An existing bundle may trust a second CA during a rotation.
       const trusted = existsSync(file('ca.crt')) ? readFileSync(file('ca.crt'), 'utf8') : '';
-      if (!trusted.includes(issuer.cert)) replace(file('ca.crt'), trusted + issuer.cert, 0o644);
-      replace(file('tls.key'), key, 0o600);
-      replace(file('tls.crt'), cert, 0o644);
+      if (!trusted.includes(issuer.cert)) replaceFile(file('ca.crt'), trusted + issuer.cert);
+      replaceFile(file('tls.key'), key, 0o600);
+      replaceFile(file('tls.crt'), cert);
       const what = describeCertificate(new X509Certificate(cert));
       out.line(`${isRenewal ? 'Renewed' : 'Issued'} ${what} in ${shown(file(''), folder)}.`);
     }
@@ -72,36 +73,8 @@ function usageProblem(
   return undefined;
 }
 
-/** Never replaces a CA: every certificate that it signed would stop being trusted. */
-function openAuthority(home: string): KeyPair {
-  const [certFile, keyFile] = [join(home, 'ca.crt'), join(home, 'ca.key')];
-  if (!existsSync(certFile) && !existsSync(keyFile)) {
-    const commonName = `Holdfast CA ${randomBytes(4).toString('hex')}`;
-    const { cert, key } = issueCertificate({ commonName, notAfter: new Date(Date.now() + caDays * dayMs) });
-    mkdirSync(home, { recursive: true, mode: 0o700 });
-    writeFileSync(keyFile, key, { mode: 0o600, flag: 'wx', flush: true });
-    writeFileSync(certFile, cert, { flag: 'wx', flush: true });
-  }
-  const pair = { cert: readFileSync(certFile, 'utf8'), key: readFileSync(keyFile, 'utf8') };
-  const ca = new X509Certificate(pair.cert);
-  const isOurs = /^CN=Holdfast CA \w+$/.test(ca.subject) && ca.checkPrivateKey(createPrivateKey(pair.key));
-  if (isOurs && ca.validToDate.getTime() > Date.now()) return pair;
-  const why = isOurs ? 'has expired' : 'and ca.key are not a CA that this command created';
-  throw new HoldfastError(
-    'failed_precondition',
-    `The ${describeCertificate(ca)} ${why}: use another --out.`,
-  );
-}
-
 function hostsOf(file: string): string[] {
   const names = new X509Certificate(readFileSync(file)).subjectAltName?.split(', ') ?? [];
   const hosts = names.map((name) => name.slice(name.indexOf(':') + 1));
   return hosts.filter((host) => host !== '0:0:0:0:0:0:0:1');
-}
-
-/** A reader sees the old file or the new one, never a part. */
-function replace(file: string, text: string, mode: number): void {
-  const temporary = `${file}.${process.pid}`;
-  writeFileSync(temporary, text, { mode, flush: true });
-  renameSync(temporary, file);
 }

@@ -13,7 +13,7 @@ import { loadProject } from './project.ts';
 /** `holdfast run <service>`: one process of the topology in the foreground, as a container runs it. */
 export const run: RunCommand = async (invocation) => {
   const { args, options, environment, err } = invocation;
-  const project = await loadProject(invocation);
+  const project = await loadProject(invocation, environment.HOLDFAST_SYSTEMS?.split(',').filter(Boolean));
   if (project === undefined) return exitCodes.failed;
   const { topology, configFile } = project;
   const [name = ''] = args;

@@ -61,6 +61,7 @@ export function deployedEnvironment(
     ...own,
     ...given,
     ...(topology.network?.trustedNetwork && { HOLDFAST_TRUSTED_NETWORK: 'true' }),
+    ...(topology.network?.serviceIdentity && { HOLDFAST_SERVICE_IDENTITY: 'on' }),
     ...programVariables(spec),
     ...{ PORT: port, HOLDFAST_ADVERTISE_HOST: advertised },
     ...(role === 'registry' && { HOLDFAST_REGISTRY: 'none' }),

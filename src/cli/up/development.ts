@@ -1,8 +1,9 @@
 import type { ChildProcess } from 'node:child_process';
-import type { LaunchSettings, ProcessSpec } from '../../operations/topology/index.ts';
+import { identityOf, type LaunchSettings, type ProcessSpec } from '../../operations/topology/index.ts';
 import type { Fleet } from './driver/fleet.ts';
 import { launch } from './driver/launch.ts';
 import { Inspection } from './inspect/inspection.ts';
+import { identityVariables } from './network.ts';
 import type { UpOptions } from './options.ts';
 import { RoutesFile } from './watch/routes-file.ts';
 
@@ -23,6 +24,9 @@ export async function prepareDevelopment(
   const inspection = inspect === undefined ? undefined : await Inspection.open(inspect, specs, dataFolder);
   const routes = watch ? RoutesFile.open(specs, environment, dataFolder) : undefined;
   routes?.write(topology.gateway);
+  const identities = new Map(
+    specs.map((spec) => [spec.service, identityVariables(options, identityOf(spec))]),
+  );
   return {
     specs: inspection?.specs ?? specs,
     inspection,
@@ -30,6 +34,7 @@ export async function prepareDevelopment(
       const child = launch(spec, settings, [
         inspection?.extrasFor(spec) ?? {},
         routes?.extrasFor(spec) ?? {},
+        { variables: identities.get(spec.service) ?? {} },
       ]);
       inspection?.launched(spec, child);
       return child;

@@ -1,12 +1,15 @@
-import { dirname, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import {
   CertificateFiles,
   clusterTls,
+  operatorIdentity,
   secureConnectionsTo,
   tlsVariables,
 } from '../../foundation/tls/index.ts';
 import type { NetworkConfig, ProcessSpec } from '../../operations/topology/index.ts';
+import { openAuthority, provideIdentity } from '../certificates.ts';
+import { unwritable } from './driver/data-folder.ts';
 import { loopback, type UpOptions } from './options.ts';
 
 type Variables = Record<string, string>;
@@ -21,7 +24,8 @@ export function hostOf({ role }: Pick<ProcessSpec, 'role'>, network: NetworkConf
  * Returns the TLS variables of every process, with absolute paths; the environment overrides the config.
  * Throws a HoldfastError if a file is unusable, or if production would expose the cluster key.
  */
-export function networkVariables({ topology, environment, configFile }: UpOptions): Variables {
+export function networkVariables(options: UpOptions): Variables {
+  const { topology, environment, configFile } = options;
   const { host = loopback, tls, gateway, trustedNetwork } = topology.network ?? {};
   const paths = {
     HOLDFAST_TLS_CERT: tls?.cert,
@@ -35,6 +39,7 @@ export function networkVariables({ topology, environment, configFile }: UpOption
     const path = environment[name] || configured;
     if (path) variables[name] = resolve(dirname(configFile), path);
   }
+  Object.assign(variables, identityVariables(options, operatorIdentity));
   if (environment.HOLDFAST_TLS_NAME) variables.HOLDFAST_TLS_NAME = environment.HOLDFAST_TLS_NAME;
   const { GATEWAY_TLS_CERT: cert, GATEWAY_TLS_KEY: key } = variables;
   if (cert && key) new CertificateFiles({ cert, key });
@@ -47,6 +52,23 @@ export function networkVariables({ topology, environment, configFile }: UpOption
     throw new HoldfastError('failed_precondition', text);
   }
   return isTrusted ? { ...variables, HOLDFAST_TRUSTED_NETWORK: 'true' } : variables;
+}
+
+/** Under service identity, returns the variables of a certificate for `name`, which it issues if need be. */
+export function identityVariables({ topology, dataFolder }: UpOptions, name: string): Variables {
+  if (topology.network?.serviceIdentity !== true) return {};
+  const folder = join(dataFolder, 'identities', name);
+  try {
+    provideIdentity(folder, name, openAuthority(join(dataFolder, 'tls')), 0o600);
+  } catch (error) {
+    throw error instanceof HoldfastError ? error : unwritable(dataFolder, error);
+  }
+  return {
+    HOLDFAST_SERVICE_IDENTITY: 'on',
+    HOLDFAST_TLS_CERT: join(folder, 'tls.crt'),
+    HOLDFAST_TLS_KEY: join(folder, 'tls.key'),
+    HOLDFAST_TLS_CA: join(folder, 'ca.crt'),
+  };
 }
 
 /** Makes this process reach the processes of an `up` with that `up`'s certificate, if it has one. */

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { isClusterKey } from '../../foundation/cluster-key/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { planEngines } from '../../operations/engines/index.ts';
 import { fillPlaceholders } from '../../operations/topology/index.ts';
@@ -8,7 +9,6 @@ import { processTable } from '../terminal/process-table.ts';
 import { prepareDevelopment } from './development.ts';
 import { findRunning } from './driver/control-client.ts';
 import {
-  isClusterKey,
   keyRule,
   makeDataFolder,
   openDataFolder,

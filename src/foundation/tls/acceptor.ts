@@ -3,6 +3,7 @@ import type { Server, TLSSocket, TlsOptions } from 'node:tls';
 import { nodeCrypto, nodeTls } from './builtin.ts';
 import { describeCertificate, describeRefusal } from './describe.ts';
 import type { CertificateFiles, Credentials } from './files.ts';
+import { identityIn, noIdentityText, withPeerIdentity } from './identity.ts';
 import { limits } from './limits.ts';
 
 export interface AcceptorOptions {
@@ -10,6 +11,8 @@ export interface AcceptorOptions {
   readonly files: CertificateFiles;
   /** A DNS name that a client's certificate must have. */
   readonly name?: string | undefined;
+  /** Set under service identity, where a client's certificate must name its service. */
+  readonly identity?: string | undefined;
   readonly warn?: ((message: string) => void) | undefined;
 }
 
@@ -71,15 +74,19 @@ export class TlsAcceptor {
     socket.disableRenegotiation();
     const done = this.#pending.get(idOf(socket));
     const certificate = socket.getPeerX509Certificate();
-    const { name, warn } = this.#options;
-    const isNamed = name === undefined || certificate?.checkHost(name) !== undefined;
-    if (done !== undefined && (certificate === undefined || (socket.authorized && isNamed))) {
-      done(socket, certificate !== undefined);
+    const { name, identity, warn } = this.#options;
+    const peer = identity && certificate && identityIn(certificate);
+    let why: string | undefined;
+    if (!socket.authorized) why = describeRefusal(socket.authorizationError);
+    else if (name !== undefined && certificate?.checkHost(name) === undefined)
+      why = `it is not for ${name}`;
+    else if (identity !== undefined && peer === undefined) why = noIdentityText;
+    if (done !== undefined && (certificate === undefined || why === undefined)) {
+      done(withPeerIdentity(socket, peer), certificate !== undefined);
       return;
     }
-    if (certificate !== undefined && performance.now() - this.#warnedAtMs > limits.warnEveryMs) {
+    if (certificate !== undefined && why && performance.now() - this.#warnedAtMs > limits.warnEveryMs) {
       this.#warnedAtMs = performance.now();
-      const why = socket.authorized ? `it is not for ${name}` : describeRefusal(socket.authorizationError);
       warn?.(
         `The ${describeCertificate(certificate)} of client ${socket.remoteAddress} is refused: ${why}.`,
       );

@@ -1,5 +1,6 @@
 import { HoldfastError } from '../std/index.ts';
 import { CertificateFiles } from './files.ts';
+import { identityIn, noIdentityText } from './identity.ts';
 
 /** Members send it as the server name (SNI), by which a public port tells them from other clients. */
 export const clusterServerName = 'cluster.holdfast.internal';
@@ -9,6 +10,8 @@ export interface ClusterTls {
   readonly files: CertificateFiles;
   /** A DNS name that every peer's certificate must have, where the CA also signs for others. */
   readonly name: string | undefined;
+  /** Under service identity, the service that this process's certificate names. Every peer must have one. */
+  readonly identity: string | undefined;
 }
 
 export const tlsVariables = ['HOLDFAST_TLS_CERT', 'HOLDFAST_TLS_KEY', 'HOLDFAST_TLS_CA'] as const;
@@ -21,13 +24,28 @@ let cached: { readonly id: string; readonly tls: ClusterTls } | undefined;
  */
 export function clusterTls(variables: NodeJS.Dict<string> = process.env): ClusterTls | undefined {
   const [cert, key, ca] = tlsVariables.map((variable) => variables[variable]);
-  if (!cert && !key && !ca) return undefined;
+  const mode = variables.HOLDFAST_SERVICE_IDENTITY || 'off';
+  if (mode !== 'on' && mode !== 'off') {
+    throw new HoldfastError(
+      'invalid_argument',
+      `HOLDFAST_SERVICE_IDENTITY must be on or off, not ${mode}.`,
+    );
+  }
+  if (!cert && !key && !ca && mode === 'off') return undefined;
   if (!cert || !key || !ca) {
+    const what = mode === 'on' ? 'Service identity' : 'Mutual TLS';
     const missing = tlsVariables.filter((variable) => !variables[variable]).join(' and ');
-    throw new HoldfastError('invalid_argument', `Mutual TLS needs three files: set ${missing} too.`);
+    throw new HoldfastError('invalid_argument', `${what} needs three files: set ${missing} too.`);
   }
   const name = variables.HOLDFAST_TLS_NAME || undefined;
-  const id = [cert, key, ca, name].join('\0');
-  if (cached?.id !== id) cached = { id, tls: { files: new CertificateFiles({ cert, key, ca }), name } };
+  const id = [cert, key, ca, name, mode].join('\0');
+  if (cached?.id === id) return cached.tls;
+  const files = new CertificateFiles({ cert, key, ca });
+  const identity = mode === 'on' ? identityIn(files.current.certificate) : undefined;
+  if (mode === 'on' && identity === undefined) {
+    const text = `${cert} is no service's own certificate: ${noIdentityText}. See: npx holdfast certs -h`;
+    throw new HoldfastError('invalid_argument', text);
+  }
+  cached = { id, tls: { files, name, identity } };
   return cached.tls;
 }

@@ -5,6 +5,7 @@ import { nodeCrypto, nodeTls } from './builtin.ts';
 import { type ClusterTls, clusterServerName, clusterTls } from './cluster.ts';
 import { describeCertificate, describeRefusal } from './describe.ts';
 import { expiryOf } from './files.ts';
+import { identityIn, noIdentityText } from './identity.ts';
 
 export interface Peer {
   readonly host: string;
@@ -42,13 +43,19 @@ export function dial({ host, port, isHttps }: Peer, options: DialOptions = {}): 
   return expiry ? socket.destroy(expiry) : socket;
 }
 
-function asMember({ files, name }: ClusterTls): ConnectionOptions {
+function asMember({ files, name, identity }: ClusterTls): ConnectionOptions {
   return {
     secureContext: files.current.context,
     servername: clusterServerName,
     // Addresses change, so they are not part of a member's identity.
-    checkServerIdentity: (_host, certificate) =>
-      name === undefined ? undefined : nodeTls().checkServerIdentity(name, certificate),
+    checkServerIdentity(_host, certificate) {
+      if (
+        identity !== undefined &&
+        identityIn({ subjectAltName: certificate.subjectaltname }) === undefined
+      )
+        return new Error(noIdentityText);
+      return name === undefined ? undefined : nodeTls().checkServerIdentity(name, certificate);
+    },
   };
 }
 

@@ -6,4 +6,5 @@ export { describeCertificate } from './describe.ts';
 export { abort, connectedEvent, dial, isEncrypted, isHttpsClient, type Peer } from './dial.ts';
 export { CertificateFiles, type Credentials } from './files.ts';
 export { connector, fetchMember } from './http.ts';
+export { callerOf, identityHost, identityIn, operatorIdentity, withPeerIdentity } from './identity.ts';
 export { secureConnectionsTo } from './redirect.ts';

@@ -1,6 +1,7 @@
 import * as http2 from 'node:http2';
 import type { Clock, Timer } from '../../foundation/host/index.ts';
 import { HoldfastError, type Observe } from '../../foundation/std/index.ts';
+import { callerOf } from '../../foundation/tls/index.ts';
 import { acceptedEncodings, type Compression, responseCompression } from './compression.ts';
 import type { HeldBytes } from './held-bytes.ts';
 import { limits } from './limits.ts';
@@ -80,6 +81,10 @@ export class ServerCall implements GrpcCall {
     this.#startedAtMs = terms.clock.nowMs();
     const timeoutMs = parseTimeout(headers['grpc-timeout']);
     this.deadlineMs = timeoutMs === undefined ? undefined : this.#startedAtMs + timeoutMs;
+  }
+
+  get caller(): string | undefined {
+    return callerOf({ socket: this.stream.session?.socket });
   }
 
   get signal(): AbortSignal {

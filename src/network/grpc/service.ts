@@ -17,6 +17,8 @@ export interface GrpcCall {
   /** `package.Service/Method`. */
   readonly procedure: string;
   readonly headers: IncomingHttpHeaders;
+  /** Under service identity, the service that made the call. */
+  readonly caller?: string | undefined;
   /** The deadline from `grpc-timeout`, on the server's monotonic clock. */
   readonly deadlineMs: number | undefined;
   /** Aborted when the caller cancelled, its connection broke or its deadline passed. */

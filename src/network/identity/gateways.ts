@@ -1,14 +1,9 @@
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import type { JWTVerifyGetKey } from 'jose';
+import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { after, type Clock } from '../../foundation/host/index.ts';
-import {
-  addressKey,
-  authorityOf,
-  HoldfastError,
-  keyHeader,
-  readAddress,
-} from '../../foundation/std/index.ts';
+import { addressKey, authorityOf, HoldfastError, readAddress } from '../../foundation/std/index.ts';
 import { fetchMember } from '../../foundation/tls/index.ts';
 import { KeySource } from './key-source.ts';
 import type { PublicKeys } from './keys.ts';
@@ -101,7 +96,7 @@ export class Gateways {
   /** Makes one gateway refuse the user's tokens issued until then. Rejects if it cannot be reached. */
   async revoke(address: string, user: string | number, untilMs: number): Promise<void> {
     const { clusterKey } = this.#context.env;
-    const headers = clusterKey === undefined ? {} : { [keyHeader]: clusterKey };
+    const headers = keyHeaders(clusterKey);
     const path = `/_holdfast/revocations/${encodeURIComponent(user)}?until_ms=${untilMs}`;
     await request(address, path, { method: 'POST', headers });
   }

@@ -2,7 +2,7 @@ import type { Connection } from '../../foundation/host/index.ts';
 import { assert, must } from '../../foundation/std/index.ts';
 import { parseAddress } from './address.ts';
 import { Channel, type LinkHost } from './channel.ts';
-import { Handshake } from './core/handshake.ts';
+import { Handshake, type HandshakeOptions } from './core/handshake.ts';
 import { type Hello, nonceBytes } from './hello.ts';
 import type { LinkLimits } from './limits.ts';
 import { patientTimer } from './patient-timer.ts';
@@ -15,7 +15,7 @@ export interface HandshakeTableOptions {
   readonly address: string;
   readonly session: string;
   readonly hello: () => Uint8Array;
-  readonly mac: ((bytes: Uint8Array) => Uint8Array) | undefined;
+  readonly mac: HandshakeOptions['mac'];
   readonly versions: { readonly min: number; readonly max: number } | undefined;
   readonly seen: (address: string, session: string) => number;
   readonly owner: PendingConnectionOwner;

@@ -1,4 +1,5 @@
 import { createHmac } from 'node:crypto';
+import { acceptedKeys } from '../../foundation/cluster-key/index.ts';
 import type { Connection, ConnectionHandlers } from '../../foundation/host/index.ts';
 import { HoldfastError, ignore, must, type Observe } from '../../foundation/std/index.ts';
 import { parseAddress } from './address.ts';
@@ -69,7 +70,7 @@ export class Links {
       session,
       versions,
       hello: hello ?? (() => new Uint8Array(0)),
-      mac: clusterKey === undefined ? undefined : (bytes) => hmac(clusterKey, bytes),
+      mac: clusterKey === undefined ? undefined : (bytes) => hmacs(clusterKey, bytes),
       seen: (peer, life) => seenOf(this.#links.get(peer)?.seen, life),
       owner: this.#owner(),
       onInput: () => this.#heartbeatTimer.catchUp(),
@@ -214,6 +215,6 @@ export class Links {
   }
 }
 
-function hmac(key: string, bytes: Uint8Array): Uint8Array {
-  return createHmac('sha256', key).update(bytes).digest();
+function hmacs(key: string, bytes: Uint8Array): Uint8Array[] {
+  return (acceptedKeys(key) ?? [key]).map((each) => createHmac('sha256', each).update(bytes).digest());
 }

@@ -1,6 +1,7 @@
 import { type IncomingMessage, request } from 'node:http';
 import { json } from 'node:stream/consumers';
-import { type ErrorCode, errorCodes, HoldfastError, keyHeader } from '../../foundation/std/index.ts';
+import { keyHeaders } from '../../foundation/cluster-key/index.ts';
+import { type ErrorCode, errorCodes, HoldfastError } from '../../foundation/std/index.ts';
 
 /** A request to one of Holdfast's own processes. */
 export interface ControlRequest {
@@ -30,7 +31,7 @@ export async function openResponse(
 ): Promise<IncomingMessage> {
   const method = given.method ?? (body === undefined ? 'GET' : 'POST');
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const options = { host, port, path, method, headers: { [keyHeader]: key }, signal, agent: false };
+    const options = { host, port, path, method, headers: keyHeaders(key), signal, agent: false };
     request(options, resolve).on('error', reject).end(JSON.stringify(body));
   });
   if ((response.statusCode ?? 0) < 300) return response;

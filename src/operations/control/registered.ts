@@ -1,5 +1,6 @@
 import { createHmac } from 'node:crypto';
 import { describeError, HoldfastError, must, readAddress } from '../../foundation/std/index.ts';
+import { clusterTls, identityIn, operatorIdentity } from '../../foundation/tls/index.ts';
 import type { Instance } from '../../network/calls/index.ts';
 import { startOf } from '../../network/registry/incarnation/index.ts';
 import { ask } from './ask.ts';
@@ -42,9 +43,14 @@ export async function registeredProcesses(place: ClusterPlace): Promise<ProcessR
   throw new HoldfastError('unavailable', `No registry responds: ${failures.join(', ')}.`);
 }
 
-/** The console's token. It is the same at every start, and reveals nothing of the key. */
+/**
+ * The console's token. It is the same at every start, and reveals nothing of the key. Every service has the
+ * cluster key, so a process with the operator's certificate derives it from that certificate's key instead.
+ */
 export function consoleTokenOf(clusterKey: string): string {
-  return createHmac('sha256', clusterKey).update('console').digest('base64url').slice(0, 32);
+  const own = clusterTls()?.files.current;
+  const secret = own && identityIn(own.certificate) === operatorIdentity ? own.pem.key : clusterKey;
+  return createHmac('sha256', secret).update('console').digest('base64url').slice(0, 32);
 }
 
 function rowOf(service: string, instance: Instance): ProcessRow {

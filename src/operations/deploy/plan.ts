@@ -25,6 +25,8 @@ export interface Deployment {
   /** A DNS label: the Compose project, and the Kubernetes namespace. */
   readonly name: string;
   readonly workloads: readonly Workload[];
+  /** Whether each service has its own certificate. */
+  readonly serviceIdentity: boolean;
 }
 
 /** The first instance of each service that would use SQLite if it declares a database. */
@@ -47,7 +49,7 @@ export function planDeployment(
   const workloads = groups.map((specs) => workloadOf(specs, topology, onSqlite));
   const problems = workloads.flatMap((workload) => problemOf(workload, onSqlite) ?? []);
   if (problems.length > 0) throw new HoldfastError('failed_precondition', problems.join('\n'));
-  return { name, workloads };
+  return { name, workloads, serviceIdentity: topology.network?.serviceIdentity === true };
 }
 
 function workloadOf(
@@ -91,6 +93,8 @@ function workloadOf(
       DATA_DIR: volumeGiB === undefined ? '' : '/data',
       HOLDFAST_REGISTRY: registry === undefined ? 'none' : `http://${registry}`,
       ...(collector !== undefined && { HOLDFAST_COLLECTOR: `http://${collector}` }),
+      // The image has the whole config, of which only some systems may be deployed.
+      ...(role === 'gateway' && { HOLDFAST_SYSTEMS: topology.systems.map((system) => system.name).join() }),
       ...(uses(spec, 'gateway') && { HOLDFAST_GATEWAY: gateway ?? '' }),
     },
   };

@@ -45,6 +45,7 @@ export { gatewayJsonSchema, gatewayProblems } from './gateway-schema.ts';
 export { reservedServices, reservedSystems } from './limits.ts';
 export { type LoadedTopology, loadTopology } from './load.ts';
 export type { NetworkConfig } from './network.ts';
+export { identityOf } from './network.ts';
 export {
   type EngineName,
   engineNames,

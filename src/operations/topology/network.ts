@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { operatorIdentity } from '../../foundation/tls/index.ts';
 import { leaf, object, textLike, yesOrNo } from './shape.ts';
 
 /** Paths of PEM files, relative to the config. They are reloaded when they change. */
@@ -19,6 +20,8 @@ export interface ClusterNetwork {
   readonly host?: string | undefined;
   /** Mutual TLS between all processes of `holdfast up`. */
   readonly tls?: (CertificatePaths & { readonly ca: string }) | undefined;
+  /** Mutual TLS with a certificate for each service, whose name decides what the service may use. */
+  readonly serviceIdentity?: boolean | undefined;
   /** Allows the cluster key to cross the network unencrypted, also in production. */
   readonly trustedNetwork?: boolean | undefined;
 }
@@ -40,6 +43,7 @@ export const gatewayNetworkShape = {
 export const clusterNetworkShape = {
   host,
   tls: object('an object { cert, key, ca }', { cert: path, key: path, ca: path }).optional(),
+  serviceIdentity: yesOrNo.optional(),
   trustedNetwork: yesOrNo.optional(),
 };
 
@@ -49,8 +53,18 @@ export function networkOf(
 ): {
   readonly network?: NetworkConfig;
 } {
-  const { host, tls, trustedNetwork } = config;
+  const { host, tls, serviceIdentity, trustedNetwork } = config;
   const { host: gatewayHost, tls: gatewayTls } = config.gateway || {};
-  if (!(host || tls || trustedNetwork || gatewayHost || gatewayTls)) return {};
-  return { network: { host, tls, trustedNetwork, gateway: { host: gatewayHost, tls: gatewayTls } } };
+  if (!(host || tls || serviceIdentity || trustedNetwork || gatewayHost || gatewayTls)) return {};
+  const gateway = { host: gatewayHost, tls: gatewayTls };
+  return { network: { host, tls, serviceIdentity, trustedNetwork, gateway } };
 }
+
+/** The name in the certificate of a process under service identity. */
+export const identityOf = ({
+  role,
+  service,
+}: {
+  readonly role: string;
+  readonly service: string;
+}): string => (role === 'console' ? operatorIdentity : service);

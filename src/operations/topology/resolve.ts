@@ -1,4 +1,5 @@
 import { didYouMean, HoldfastError } from '../../foundation/std/index.ts';
+import { operatorIdentity } from '../../foundation/tls/index.ts';
 import { type AnyConfig, expandApp } from './app.ts';
 import type { Config } from './config.ts';
 import { apisOf } from './contracts.ts';
@@ -51,6 +52,7 @@ function resolve(config: Config, options: ResolveOptions): Resolution {
     ...nameProblems(config),
     ...referenceProblems(config),
     ...faultProblems(config),
+    ...identityProblems(config),
     ...gatewayRouteProblems(config),
   ];
   if (problems.length > 0) return { ok: false, problems };
@@ -252,4 +254,14 @@ function gatewayRouteProblems(config: Config): Problem[] {
     ...routeProblems(placed, gateway),
     ...pageProblems(pages, gateway.routes),
   ];
+}
+
+function identityProblems({ serviceIdentity, tls, systems }: Config): Problem[] {
+  if (serviceIdentity !== true) return [];
+  const messages = [
+    tls !== undefined && 'gives each service its own certificate: remove tls, which names a shared one.',
+    systems.some(({ services }) => Object.hasOwn(services, operatorIdentity)) &&
+      `reserves the name ${operatorIdentity} for the CLI and the console: rename that service.`,
+  ];
+  return messages.flatMap((message) => (message ? [{ path: ['serviceIdentity'], message }] : []));
 }

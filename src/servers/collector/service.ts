@@ -70,7 +70,7 @@ export function collectorService({
       const forwarder = forward && new Forwarder({ ...forward, host, log });
       const intake = new Intake({ store, clock, forwarder, waitingBytesMax });
       measureCollector(context.meter, { intake, status, forwarder, shippers });
-      addOtlp(app, intake, requireKey);
+      addOtlp(app, intake, context.requireCaller('*'));
       addQueries(app, { reader, tails, clock, requireKey });
       app.get('/v1/status', { onRequest: requireKey }, () => status.of(intake, forwarder, shippers));
       context.onDrain(() => tails.close());

@@ -4,7 +4,7 @@ import { isAlwaysAnswered, isLoopback } from '../../application/service/index.ts
 import { HoldfastError } from '../../foundation/std/index.ts';
 
 export interface AccessOptions {
-  readonly token: string;
+  token(): string;
   /** The listen address, which is accepted as Host in addition to the loopback names. */
   readonly host: string;
   /** Cookies are not scoped by port, so each console on a host needs its own. */
@@ -18,16 +18,15 @@ export interface AccessOptions {
  */
 export function guard(app: FastifyInstance, { token, host, port }: AccessOptions): void {
   const cookie = `holdfast-console-${port ?? 0}`;
-  const expected = digest(token);
   const isToken = (given: unknown): boolean =>
-    typeof given === 'string' && timingSafeEqual(digest(given), expected);
+    typeof given === 'string' && timingSafeEqual(digest(given), digest(token()));
 
   app.addHook('onRequest', async (request, reply) => {
     if (isAlwaysAnswered(request.url)) return;
     checkSource(request, host);
     if (isToken(cookieOf(request, cookie))) return;
     if (!isToken((request.query as { readonly token?: unknown }).token)) return refuse(request, reply);
-    reply.header('set-cookie', `${cookie}=${token}; Path=/; HttpOnly; SameSite=Strict`);
+    reply.header('set-cookie', `${cookie}=${token()}; Path=/; HttpOnly; SameSite=Strict`);
   });
 }
 

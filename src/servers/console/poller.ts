@@ -1,5 +1,6 @@
+import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import type { Clock, Timer } from '../../foundation/host/index.ts';
-import { jsonOrUndefined, keyHeader } from '../../foundation/std/index.ts';
+import { jsonOrUndefined } from '../../foundation/std/index.ts';
 import type { UpstreamState } from '../../network/calls/index.ts';
 import {
   type DrillEvent,
@@ -205,7 +206,7 @@ export class Poller {
   async #get(row: ProcessRow, path: string): Promise<string | undefined> {
     const { clusterKey } = this.#options;
     const response = await fetch(urlOf(row) + path, {
-      headers: clusterKey === undefined ? {} : { [keyHeader]: clusterKey },
+      headers: keyHeaders(clusterKey),
       signal: AbortSignal.timeout(limits.lookTimeoutMs),
     });
     const text = await response.text();

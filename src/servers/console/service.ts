@@ -1,5 +1,6 @@
 import { defineService, type ServiceDefinition } from '../../application/service/index.ts';
 import { clusterTls, secureConnectionsTo } from '../../foundation/tls/index.ts';
+import { consoleTokenOf } from '../../operations/control/index.ts';
 import { guard } from './access.ts';
 import { Audit } from './audit.ts';
 import { addContracts } from './contracts.ts';
@@ -51,7 +52,10 @@ export function consoleService(): ServiceDefinition {
       });
       const audit = new Audit(env.dataFolder, log, () => clock.wallMs());
       const parts = { platform, poller, viewers, drills, audit, reports };
-      guard(app, { token, host: env.host, port: env.port });
+      // A token that is derived from a key is replaced with that key.
+      const isDerived = token === consoleTokenOf(env.variables.CLUSTER_KEY ?? '');
+      const currentToken = (): string => (isDerived ? consoleTokenOf(env.clusterKey ?? '') : token);
+      guard(app, { token: currentToken, host: env.host, port: env.port });
       addReads(app, parts);
       addActions(app, parts);
       const endTails = addTelemetry(app, { collector: () => poller.addressOf('collector'), clusterKey });

@@ -1,7 +1,8 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import { startEventStream } from '../../application/service/index.ts';
-import { HoldfastError, keyHeader } from '../../foundation/std/index.ts';
+import { keyHeaders } from '../../foundation/cluster-key/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 
 export interface TelemetryOptions {
@@ -34,7 +35,7 @@ export function addTelemetry(
     if (address === undefined)
       throw new HoldfastError('unavailable', 'No collector runs: there are no logs and traces.');
     try {
-      const headers = clusterKey === undefined ? {} : { [keyHeader]: clusterKey };
+      const headers = keyHeaders(clusterKey);
       return await fetch(`${address}/v1/${path}`, { headers, signal });
     } catch (cause) {
       throw new HoldfastError('unavailable', 'The collector does not respond.', { cause });

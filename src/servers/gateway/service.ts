@@ -1,5 +1,12 @@
-import type { FastifyRequest } from 'fastify';
-import { defineService, isLabMode, type ServiceDefinition } from '../../application/service/index.ts';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import {
+  callerCheck,
+  defineService,
+  everyService,
+  isLabMode,
+  type ServiceContext,
+  type ServiceDefinition,
+} from '../../application/service/index.ts';
 import type { Clock } from '../../foundation/host/index.ts';
 import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
@@ -88,17 +95,31 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
       });
       app.get('/status', status);
       app.get(keysPath, () => keys.publicKeys);
-      app.post<{ Params: { user: string }; Querystring: { until_ms?: unknown } }>(
-        '/_holdfast/revocations/:user',
-        { onRequest: requireKey },
-        ({ params, query }, reply) => {
-          activeConfig.revoke(params.user, revokedUntilMs(query.until_ms, host.clock));
-          return reply.code(204).send();
-        },
-      );
+      addRevocations(app, context, activeConfig, () => now);
     },
   });
 }
+
+function addRevocations(
+  app: FastifyInstance,
+  context: ServiceContext,
+  activeConfig: ActiveConfig,
+  rules: () => GatewayRules,
+): void {
+  app.post<{ Params: { user: string }; Querystring: { until_ms?: unknown } }>(
+    '/_holdfast/revocations/:user',
+    { onRequest: context.requireCaller('*') },
+    ({ params, query, socket }, reply) => {
+      callerCheck(issuersOf(rules()), 'the services that issue its tokens')({ socket });
+      activeConfig.revoke(params.user, revokedUntilMs(query.until_ms, context.host.clock));
+      return reply.code(204).send();
+    },
+  );
+}
+
+/** Tokens of an outside provider may be revoked by any service. */
+const issuersOf = ({ auth }: GatewayRules): readonly string[] =>
+  auth !== undefined && 'service' in auth.keysAt ? [auth.keysAt.service] : everyService;
 
 const status = ({ host }: FastifyRequest) => ({
   message: `API Gateway running at http://${host} is alive!`,

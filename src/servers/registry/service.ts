@@ -1,5 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import {
+  checkClaim,
   defineService,
   type ServiceContext,
   type ServiceDefinition,
@@ -98,13 +99,14 @@ function addReadRoutes(
 function addWriteRoutes(
   app: FastifyInstance,
   store: RegistryStore,
-  { requireKey }: ServiceContext,
+  { requireCaller }: ServiceContext,
   endProbing: EndProbing,
 ): void {
-  const internal = { onRequest: requireKey };
+  const internal = { onRequest: requireCaller('*') };
 
   app.put<Identified>('/v1/services/:service/instances/:id', internal, async (request) => {
     const service = readService(request.params.service);
+    checkClaim(request, service);
     const id = readId(request.params.id);
     const parsed = putBody.safeParse(request.body);
     if (!parsed.success) throw invalid(`The body is not an instance: ${explain(parsed.error)}.`);
@@ -114,6 +116,7 @@ function addWriteRoutes(
 
   app.delete<Identified>('/v1/services/:service/instances/:id', internal, async (request) => {
     const service = readService(request.params.service);
+    checkClaim(request, service);
     const id = readId(request.params.id);
     const gone = readIncarnation(request);
     const ended = await endProbing(service, id, gone);

@@ -5,7 +5,8 @@ import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
-import { HoldfastError, keyHeader } from 'holdfast/std';
+import { keyHeaders } from 'holdfast/service';
+import { HoldfastError } from 'holdfast/std';
 import type { CommandContext, SystemCommand } from 'holdfast/topology';
 import { etlPath, exportedTables, exportFormats, exportPath, type RunLine } from './wire.ts';
 
@@ -86,7 +87,7 @@ function misused({ args, complain }: CommandContext, usage: string): number {
 async function request(context: CommandContext, method: string, path: string): Promise<Readable> {
   const { addressOf, clusterKey, running } = context;
   const address = addressOf('analytics');
-  const headers = clusterKey === undefined ? {} : { [keyHeader]: clusterKey };
+  const headers = keyHeaders(clusterKey);
   const response = await fetch(address + path, { method, headers }).catch((cause: Error) => {
     const hint = running ? '' : ' Nothing runs: start it with `npx holdfast up`.';
     throw new HoldfastError('unavailable', `${address} cannot be reached (${cause.message}).${hint}`);

@@ -17,7 +17,7 @@ export interface ExportedTable<Name extends Table, Row> {
 /** Lets the warehouse's backfill page through a table of this service, on a replica where there is one. */
 export function exportRoute<Name extends Table, Row, Tables>(
   app: FastifyInstance,
-  { database, requireKey }: Pick<ServiceContext<Tables>, 'database' | 'requireKey'>,
+  { database, requireCaller }: Pick<ServiceContext<Tables>, 'database' | 'requireCaller'>,
   { name, idsFrom, select, toRow }: ExportedTable<Name, Row>,
 ): void {
   async function read<Result>(query: RawBuilder<Result>): Promise<Result[]> {
@@ -27,7 +27,7 @@ export function exportRoute<Name extends Table, Row, Tables>(
 
   app.get<{ Querystring: { after?: unknown } }>(
     `${exportPath}/${name}`,
-    { onRequest: requireKey },
+    { onRequest: requireCaller('analytics') },
     async ({ query }): Promise<ExportPage<Name>> => {
       const [, id, seq] = /^(\d{1,10}),(\d{1,10})$/.exec(String(query.after ?? '0,0')) ?? [];
       if (id === undefined) throw new HoldfastError('invalid_argument', 'after must be a key such as 7,0.');

@@ -1,6 +1,6 @@
 import { type EventFeed, openFeed } from 'holdfast/events';
-import type { ServiceContext } from 'holdfast/service';
-import { HoldfastError, keyHeader } from 'holdfast/std';
+import { keyHeaders, type ServiceContext } from 'holdfast/service';
+import { HoldfastError } from 'holdfast/std';
 import { limits } from './limits.ts';
 import type { Source } from './sources.ts';
 import { type Checkpoint, quoted, type Warehouse } from './warehouse.ts';
@@ -122,7 +122,7 @@ export class Extractor {
     const { calls, env } = this.#context;
     const response = await calls.request(this.source.service, {
       path: `${exportPath}/${table}?after=${after.join(',')}`,
-      headers: env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey },
+      headers: keyHeaders(env.clusterKey),
       timeoutMs: limits.pageTimeoutMs,
       attemptTimeoutMs: limits.pageTimeoutMs,
       signal,

@@ -10,7 +10,7 @@ type ChangesQuery = { readonly Querystring: { readonly after?: unknown } };
 export function changeRoutes(
   app: FastifyInstance,
   { changes }: Pick<Authen, 'changes'>,
-  { requireKey, onDrain }: Pick<ServiceContext, 'requireKey' | 'onDrain'>,
+  { requireCaller, onDrain }: Pick<ServiceContext, 'requireCaller' | 'onDrain'>,
 ): void {
   const draining = new AbortController();
   onDrain(() => draining.abort());
@@ -21,7 +21,7 @@ export function changeRoutes(
     yield JSON.stringify(await changes.next(after, draining.signal));
   }
 
-  app.get<ChangesQuery>('/_holdfast/changes', { onRequest: requireKey }, ({ query }, reply) => {
+  app.get<ChangesQuery>('/_holdfast/changes', { onRequest: requireCaller('chat') }, ({ query }, reply) => {
     const after = String(query.after);
     if (!/^\d{1,15}$/.test(after)) {
       const text = 'after must be the time of the last change that is known, or 0.';

@@ -40,6 +40,7 @@ export function authenService(environment: AuthenEnvironment) {
       return Object.fromEntries(fields.map((each) => [each.field, [each.message]]));
     },
     handlers,
+    allow: { actions: ['gateway'] },
     actions: ({ host, log, state }) =>
       logged(
         deletionActions(host.clock, (id) => state.accounts.noteErased(id)),

@@ -102,6 +102,7 @@ export const booking = implement(BookingApi, {
     cancel: ({ id }, { bookings, user }) => bookings.change(user.id, id, transitions.cancel).then(shown),
     status,
   },
+  allow: { actions: ['gateway'] },
   actions: ({ sagas, state, log }) => logged(deletionActions({ ...state, sagas }), log),
   jobs: {
     remind: {

@@ -1,6 +1,6 @@
 import { createClient } from '@connectrpc/connect';
-import type { ServiceContext } from 'holdfast/service';
-import { HoldfastError, keyHeader } from 'holdfast/std';
+import { keyHeaders, type ServiceContext } from 'holdfast/service';
+import { HoldfastError } from 'holdfast/std';
 import { Authen } from '../authen/gen/authen_pb.js';
 import { limits } from './limits.ts';
 import type { Person } from './person.ts';
@@ -12,7 +12,7 @@ export type Check = (id: number) => Promise<Person | undefined>;
 /** Looks users up at authen, over gRPC. */
 export function checkAt({ calls, env }: Pick<ServiceContext, 'calls' | 'env'>): Check {
   const client = createClient(Authen, calls.transport('authen'));
-  const headers = env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey };
+  const headers = keyHeaders(env.clusterKey);
   return async (id) => {
     try {
       const options = { headers, timeoutMs: limits.checkTimeoutMs };

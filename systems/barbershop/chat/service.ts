@@ -30,6 +30,7 @@ export function chatService(environment: ChatEnvironment) {
     authorize: { start: (user) => user.userType === 'customer', all: (user) => user.userType === 'admin' },
     errorBody: detailOf,
     handlers,
+    allow: { actions: ['gateway', 'booking'] },
     actions({ state: { peers }, host, env, log }) {
       const deletions = logged(
         deletionActions((chatId) => peers.chatDeleted(chatId)),

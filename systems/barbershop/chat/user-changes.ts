@@ -1,5 +1,5 @@
-import type { ServiceContext } from 'holdfast/service';
-import { HoldfastError, keyHeader } from 'holdfast/std';
+import { keyHeaders, type ServiceContext } from 'holdfast/service';
+import { HoldfastError } from 'holdfast/std';
 import type { ChangedUser } from '../changes/changed-user.ts';
 import { Follower } from '../changes/follower.ts';
 import type { ChangedUsers } from './changed-users.ts';
@@ -25,7 +25,7 @@ export async function followUsers(
   const authen = calls.dispatcher('authen');
   const options = {
     method: 'GET',
-    headers: env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey },
+    headers: keyHeaders(env.clusterKey),
     // An instance that is silent for this long is dead, not waiting for changes.
     bodyTimeout: limits.authenSilenceMs,
   };

@@ -44,9 +44,9 @@ export function addProductRoutes(app: FastifyInstance, catalog: Catalog): void {
 export function addLedgerRoutes(
   app: FastifyInstance,
   catalog: Catalog,
-  { requireKey }: Pick<ServiceContext, 'requireKey'>,
+  { requireCaller }: Pick<ServiceContext, 'requireCaller'>,
 ): void {
-  const guard = { onRequest: requireKey };
+  const guard = { onRequest: requireCaller('toystore-order') };
   for (const end of ends) {
     app.post(`/orders${end}`, guard, async ({ body }, reply) => {
       const order = orderIn(body);

@@ -28,6 +28,7 @@ export interface CatalogServiceOptions {
 export function catalogService(options: CatalogServiceOptions): ServiceDefinition {
   return defineService({
     name: 'toystore-catalog',
+    allow: { connections: ['toystore'] },
     calls: false,
     errorBody: ({ status, message }) => ({ error: { code: status, message } }),
     async http(app, context) {

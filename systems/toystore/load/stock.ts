@@ -1,6 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { LogEntry } from 'holdfast/checkers';
-import { HoldfastError, keyHeader } from 'holdfast/std';
+import { keyHeaders } from 'holdfast/service';
+import { HoldfastError } from 'holdfast/std';
 import type { CommandContext, RunningInstance } from 'holdfast/topology';
 import { request } from 'undici';
 import { limits } from './limits.ts';
@@ -52,7 +53,7 @@ interface Account {
 }
 
 async function ledger({ addressOf, clusterKey }: CommandContext): Promise<readonly Account[]> {
-  const headers = clusterKey === undefined ? {} : { [keyHeader]: clusterKey };
+  const headers = keyHeaders(clusterKey);
   const signal = AbortSignal.timeout(limits.replicaTimeoutMs);
   const response = await request(`${addressOf('toystore-catalog')}/ledger`, { headers, signal });
   const text = await response.body.text();

@@ -1,6 +1,7 @@
 import { CallContext, type CallResponse, type Calls, type RequestOptions } from 'holdfast/calls';
 import type { Random } from 'holdfast/host';
-import { describeError, keyHeader } from 'holdfast/std';
+import { keyHeaders } from 'holdfast/service';
+import { describeError } from 'holdfast/std';
 import type { Logger } from 'holdfast/telemetry';
 import type { CatalogResult } from './core/events.ts';
 import { limits } from './limits.ts';
@@ -38,7 +39,7 @@ export class CatalogCalls implements Catalog {
     const response = await calls
       .request(catalogService, {
         ...request,
-        headers: clusterKey === undefined ? {} : { [keyHeader]: clusterKey },
+        headers: keyHeaders(clusterKey),
         // A request is deduplicated by its id.
         idempotent: true,
         timeoutMs: limits.catalogTimeoutMs,

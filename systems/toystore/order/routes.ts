@@ -48,11 +48,11 @@ export function addOpenRoutes(app: FastifyInstance, { book, log }: RoutesOptions
 export function addOrderRoutes(
   app: FastifyInstance,
   options: RoutesOptions,
-  { host, requireKey }: Pick<ServiceContext, 'host' | 'requireKey'>,
+  { host, requireCaller }: Pick<ServiceContext, 'host' | 'requireCaller'>,
 ): void {
   const { replica, log } = options;
   const { clock, random } = host;
-  const guard = { onRequest: requireKey };
+  const guard = { onRequest: requireCaller('toystore') };
   for (const end of ends) {
     // Handlers return nothing, because they respond from callbacks.
     app.post(`/orders${end}`, guard, ({ body, headers }, reply) => {

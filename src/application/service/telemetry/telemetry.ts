@@ -101,8 +101,7 @@ export class ServiceTelemetry {
   /** GET `/metrics`, in the format of Prometheus. */
   addRoute(app: FastifyInstance): void {
     if (this.requests === undefined) return;
-    const { clusterKey } = this.#options.env;
-    app.get(metricsPath, { onRequest: scraperGuard(clusterKey) }, async (_, reply) => {
+    app.get(metricsPath, { onRequest: scraperGuard(this.#options.env) }, async (_, reply) => {
       const text = prometheusText(await this.meter.collectAll(), this.#resource);
       return reply.type(prometheusType).send(text);
     });

@@ -1,7 +1,14 @@
 import type { FastifyInstance } from 'fastify';
 import * as z from 'zod';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { addEndpoints, type Endpoint, internalEndpoint, type ServiceContext } from '../../service/index.ts';
+import {
+  addEndpoints,
+  type Endpoint,
+  type EndpointRequest,
+  everyService,
+  internalEndpoint,
+  type ServiceContext,
+} from '../../service/index.ts';
 import { transactionStates } from '../core/record.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
@@ -99,22 +106,27 @@ function endpointsOf(coordinator: Coordinator, service: string): Endpoint[] {
       if (await coordinator[action](id)) return detailsOf(await log.get(id));
       throw new HoldfastError('aborted', `The transaction ${id} ${problem}.`);
     });
+  const decisions = async ({ body }: EndpointRequest): Promise<InquiryResponse> => {
+    const inquiry = parse(Inquiry, body);
+    if (inquiry.log !== log.id) {
+      const text = `This instance of ${service} has another log: all must share one database.`;
+      throw new HoldfastError('failed_precondition', text);
+    }
+    const records = await log.find(inquiry.ids);
+    return Object.fromEntries(records.map(({ id, decision }) => [id, decision ?? 'undecided']));
+  };
   return [
-    internalEndpoint('POST', paths.inquiry, async ({ body }): Promise<InquiryResponse> => {
-      const inquiry = parse(Inquiry, body);
-      if (inquiry.log !== log.id) {
-        const text = `This instance of ${service} has another log: all must share one database.`;
-        throw new HoldfastError('failed_precondition', text);
-      }
-      const records = await log.find(inquiry.ids);
-      return Object.fromEntries(records.map(({ id, decision }) => [id, decision ?? 'undecided']));
-    }),
+    internalEndpoint('POST', paths.inquiry, decisions, { names: everyService, option: 'the participants' }),
     internalEndpoint('GET', paths.transactions, async ({ query }) => {
       const { state, limit } = parse(ListQuery, query);
       return (await log.list(state, limit)).map(detailsOf);
     }),
-    internalEndpoint('GET', `${paths.transactions}/:id`, async ({ params: { id = '' } }) =>
-      detailsOf(await log.get(id)),
+    internalEndpoint(
+      'GET',
+      `${paths.transactions}/:id`,
+      async ({ params: { id = '' } }) => detailsOf(await log.get(id)),
+      // The gateway shows clients the status of a transaction.
+      { names: ['gateway'], option: 'the readers of its transactions' },
     ),
     ...(['skip', 'abort'] as const).map((action) =>
       internalEndpoint(

@@ -1,7 +1,14 @@
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { Poller } from '../../background/index.ts';
-import { addEndpoints, type Endpoint, internalEndpoint, type ServiceContext } from '../../service/index.ts';
+import {
+  addEndpoints,
+  checkClaim,
+  type Endpoint,
+  type EndpointRequest,
+  internalEndpoint,
+  type ServiceContext,
+} from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import { participantMigrations, tablePrefix } from '../schema.ts';
 import { recoveryEvery } from '../timing.ts';
@@ -69,15 +76,19 @@ function serve(context: ServiceContext, locks: Locks, actions: Record<string, Ac
     [],
     (tell) => tell(lockAgeMs / 1_000),
   );
+  const coordinators = { names: context.allowed?.actions, option: 'allow.actions' };
+  const step = (request: EndpointRequest): Promise<unknown> => {
+    const parsed = parse(StepRequest, request.body);
+    checkClaim(request, parsed.coordinator);
+    return participant.handle(parsed);
+  };
   return {
     endpoints: [
       internalEndpoint('GET', paths.locks, () => locks.list()),
       internalEndpoint('POST', `${paths.locks}/:id/release`, ({ params: { id = '' }, body }) =>
         participant.release(id, parse(LockRelease, body)),
       ),
-      internalEndpoint('POST', paths.participant, ({ body }) =>
-        participant.handle(parse(StepRequest, body)),
-      ),
+      internalEndpoint('POST', paths.participant, step, coordinators),
     ],
     async close() {
       for (const each of [poller, cleanup]) each.close();

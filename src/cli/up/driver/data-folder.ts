@@ -10,6 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { isClusterKey } from '../../../foundation/cluster-key/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 
 /** The folder that holds a topology's logs, cluster key, run file and service data. */
@@ -81,8 +82,6 @@ export function readClusterKey(path: string): string | undefined {
   throw new HoldfastError('failed_precondition', `${file} holds no key (${keyRule}): ${remedy}.`);
 }
 
-/** Whether services accept this key. Any other would make each of them fail. */
-export const isClusterKey = (key: string): boolean => /^[\x21-\x7e]{1,512}$/.test(key);
 export const keyRule = 'one line of 1 to 512 printable ASCII characters without spaces';
 const remedy = 'remove it, and the next holdfast up makes a new one';
 

@@ -1,4 +1,5 @@
 import { request } from 'node:http';
+import { keyHeaders } from '../../../foundation/cluster-key/index.ts';
 import { limits } from '../../limits.ts';
 
 /**
@@ -14,7 +15,7 @@ export function deregister(
   const url = new URL(`${path}?incarnation=${encodeURIComponent(instance.incarnation)}`, registry);
   const sent = request(url, {
     method: 'DELETE',
-    headers: { 'x-holdfast-key': clusterKey },
+    headers: keyHeaders(clusterKey),
     signal: AbortSignal.timeout(limits.registryNoticeMaxMs),
     agent: false,
   });

@@ -2,7 +2,8 @@ import type { Agent, IncomingMessage } from 'node:http';
 import { unescape as percentDecode } from 'node:querystring';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { describeError } from '../../std/index.ts';
+import { keyHeaders } from '../../cluster-key/index.ts';
+import { describeError, keyHeader } from '../../std/index.ts';
 import { clusterTls, memberAgent } from '../../tls/index.ts';
 import { limits } from '../limits.ts';
 import type { Sent } from './batch-processor.ts';
@@ -62,7 +63,11 @@ export class Endpoint {
       const body = compression === 'gzip' ? await promisify(gzip)(encoded) : encoded;
       const options = {
         method: 'POST',
-        headers: key === undefined ? this.#headers : { ...this.#headers, 'idempotency-key': key },
+        headers: {
+          ...this.#headers,
+          ...keyHeaders(this.#headers[keyHeader]),
+          ...(key !== undefined && { 'idempotency-key': key }),
+        },
         agent: this.#agent,
         ...(this.#timeoutMs > 0 && { signal: AbortSignal.timeout(this.#timeoutMs) }),
       };

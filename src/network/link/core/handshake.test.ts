@@ -10,8 +10,8 @@ import { transcript } from './transcript.ts';
 
 const nothing = new Uint8Array(0);
 
-function mac(key: string): (bytes: Uint8Array) => Uint8Array {
-  return (bytes) => createHmac('sha256', key).update(bytes).digest();
+function mac(key: string): (bytes: Uint8Array) => Uint8Array[] {
+  return (bytes) => [createHmac('sha256', key).update(bytes).digest()];
 }
 
 function helloOf(name: string, changes: Partial<Hello> = {}): Hello {

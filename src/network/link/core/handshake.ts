@@ -12,8 +12,8 @@ export interface HandshakeOptions {
   readonly own: Hello;
   /** The address that was dialled. */
   readonly expected?: string | undefined;
-  /** HMAC-SHA256 with the cluster key. Without it, no proof is sent or required. */
-  readonly mac?: ((bytes: Uint8Array) => Uint8Array) | undefined;
+  /** HMAC-SHA256 with each accepted key; the first is sent. Without it, no proof is sent or required. */
+  readonly mac?: ((bytes: Uint8Array) => Uint8Array[]) | undefined;
   /** The number of the last adoption seen from a peer: see contest.ts. */
   readonly seen: (address: string, session: string) => number;
 }
@@ -142,12 +142,12 @@ export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
     const { role } = this.#options;
     const peer = must(this.#peer, 'the peer whose hello was read');
     const seen = this.#options.seen(peer.address, peer.session);
-    this.#send(frameType.proof, seen, this.#proofOf(role, seen));
+    this.#send(frameType.proof, seen, this.#proofsOf(role, seen)[0]);
   }
 
-  #proofOf(role: 'dialler' | 'acceptor', seen: number): Uint8Array {
+  #proofsOf(role: 'dialler' | 'acceptor', seen: number): Uint8Array[] {
     const { mac, role: ownRole } = this.#options;
-    if (mac === undefined) return new Uint8Array(0);
+    if (mac === undefined) return [new Uint8Array(0)];
     const peer = must(this.#peer, 'the peer whose hello was read');
     const peerBytes = must(this.#peerBytes, 'the hello of the peer');
     const [dialler, acceptor] =
@@ -158,7 +158,8 @@ export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
   #check(seen: number, proof: Uint8Array): void {
     const { role, own } = this.#options;
     const peer = must(this.#peer, 'the peer whose hello was read');
-    if (!equalProofs(proof, this.#proofOf(role === 'dialler' ? 'acceptor' : 'dialler', seen))) {
+    const expected = this.#proofsOf(role === 'dialler' ? 'acceptor' : 'dialler', seen);
+    if (!expected.some((each) => equalProofs(proof, each))) {
       const both = `${own.address} and ${peer.address}`;
       const why = `${both} have different cluster keys: start both with the same one.`;
       this.#refuse('key-wrong', why);

@@ -1,4 +1,5 @@
-import { describeError, jsonOrUndefined, keyHeader } from '../../../foundation/std/index.ts';
+import { keyHeaders } from '../../../foundation/cluster-key/index.ts';
+import { describeError, jsonOrUndefined } from '../../../foundation/std/index.ts';
 import { memberAgent } from '../../../foundation/tls/index.ts';
 import type { RegistrationResponse } from '../core/announcer-events.ts';
 import { limits } from '../limits.ts';
@@ -82,8 +83,7 @@ export class HttpTransport implements RegistryTransport {
     read: ReadReply,
     done: (response: RegistrationResponse) => void,
   ): () => void {
-    const headers =
-      this.#key === undefined ? request.headers : { ...request.headers, [keyHeader]: this.#key };
+    const headers = { ...request.headers, ...keyHeaders(this.#key) };
     const chunks: Buffer[] = [];
     let bytes = 0;
     let status = 0;

@@ -1,10 +1,10 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
+import { identityOf } from '../../topology/index.ts';
 import { defaults } from '../limits.ts';
 import type { Deployment, Workload } from '../plan.ts';
 import { header, yamlText } from '../yaml.ts';
 import {
   after,
-  bash,
   type Container,
   confined,
   healthcheck,
@@ -13,17 +13,15 @@ import {
   secretsVolume,
 } from './container.ts';
 import { elkPart, logstashVariables } from './elk.ts';
-import { postgresPart, postgresUrl } from './postgres.ts';
-import { clusterNodes, redisClusterPart, redisUrls, registryNode, registryRedisPart } from './redis.ts';
-
-const makeSecrets = `
-cd /data
-for name in cluster-key postgres-password database-password redis-password; do
-  if [ -s $name ]; then continue; fi
-  od -An -N32 -tx1 /dev/urandom | tr -d ' \\n' > new
-  sync new && mv new $name && sync .
-done
-`;
+import { databasePassword, postgresPart, postgresUrl } from './postgres.ts';
+import {
+  clusterNodes,
+  redisClusterPart,
+  redisPassword,
+  redisUrls,
+  registryNode,
+  registryRedisPart,
+} from './redis.ts';
 
 /** Bash starts much faster than Node, and every container is checked every few seconds. */
 function check(path: string | undefined): object {
@@ -49,7 +47,10 @@ export function renderCompose(deployment: Deployment, image: string): string {
     ...(onRedis.some((role) => role !== 'registry') ? [redisClusterPart()] : []),
     ...(workloads.some(({ spec }) => spec.role === 'collector') ? [elkPart()] : []),
   ];
-  const containers = parts.flatMap((part) => Object.entries(part.containers));
+  const containers = [
+    ['secrets', secretsContainer(parts, image)] as const,
+    ...parts.flatMap((part) => Object.entries(part.containers)),
+  ];
   const names = containers.map(([container]) => container);
   const clash = names.find((each, index) => names.indexOf(each) !== index);
   if (clash !== undefined) {
@@ -57,7 +58,7 @@ export function renderCompose(deployment: Deployment, image: string): string {
     throw new HoldfastError('failed_precondition', text);
   }
   const volumes = containers.flatMap(([, each]) =>
-    (each.volumes ?? []).flatMap((mount) => /^\w[\w-]*/.exec(mount) ?? []),
+    (each.volumes ?? []).flatMap((mount) => /^\w[\w.-]*/.exec(mount) ?? []),
   );
   const file = {
     name,
@@ -68,7 +69,7 @@ export function renderCompose(deployment: Deployment, image: string): string {
   return `${header('compose')}# Start it with: docker compose up --build\n${yamlText(file, true)}`;
 }
 
-function appPart({ workloads }: Deployment, image: string): Part {
+function appPart({ workloads, serviceIdentity }: Deployment, image: string): Part {
   const shared = {
     image,
     pull_policy: 'never',
@@ -80,7 +81,13 @@ function appPart({ workloads }: Deployment, image: string): Part {
   const variables: Record<string, string | undefined> = {
     ...{ HOST, HOLDFAST_REGISTRY, HOLDFAST_COLLECTOR, DATA_DIR: '' },
     HOLDFAST_SECRETS: '/secrets',
-    CLUSTER_KEY: '{secret:cluster-key}',
+    CLUSTER_KEY_FILE: '/secrets/cluster-key',
+    ...(serviceIdentity && {
+      HOLDFAST_SERVICE_IDENTITY: 'on',
+      HOLDFAST_TLS_CERT: '/secrets/tls.crt',
+      HOLDFAST_TLS_KEY: '/secrets/tls.key',
+      HOLDFAST_TLS_CA: '/secrets/ca.crt',
+    }),
     // The project's network is a bridge inside one machine.
     HOLDFAST_TRUSTED_NETWORK: 'true',
   };
@@ -97,21 +104,42 @@ function appPart({ workloads }: Deployment, image: string): Part {
       return [instance, { '<<': shared, ...containerOf(workload, instance, servers), environment }];
     }),
   );
-  const secrets = {
+  const secretsOf = (workload: Workload): string[] => [
+    'cluster-key',
+    ...(workload.postgresVariable ? [databasePassword(workload.name)] : []),
+    ...(workload.redisVariable ? [redisPassword(redisNodesOf(workload))] : []),
+    ...(serviceIdentity ? [`identity:${identityOf(workload.spec)}`] : []),
+  ];
+  return {
+    fragments: { 'x-app': shared, 'x-variables': variables },
+    containers: Object.fromEntries(containers),
+    secrets: Object.fromEntries(workloads.map((workload) => [workload.name, secretsOf(workload)])),
+  };
+}
+
+/** Keeps every secret in its own volume, and copies each into the volumes of those that need it. */
+function secretsContainer(parts: readonly Part[], image: string): Container {
+  const shares = parts.flatMap(({ secrets = {} }) => Object.entries(secrets));
+  return {
     // The one image is built here, since every other container waits for this one.
     build: '.',
     image,
     pull_policy: 'never',
     ...confined(),
+    // A new volume belongs to root, but `/data` to the image's user.
+    user: '0:0',
+    cap_add: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER'],
     restart: 'no',
     network_mode: 'none',
-    entrypoint: bash(makeSecrets),
+    command: ['holdfast', 'secrets'],
+    environment: {
+      DATA_DIR: '/data',
+      HOLDFAST_SHARES: shares
+        .flatMap(([owner, names]) => names.map((name) => `/shares/${owner} ${name}\n`))
+        .join(''),
+    },
     healthcheck: { disable: true },
-    volumes: ['secrets:/data'],
-  };
-  return {
-    fragments: { 'x-app': shared, 'x-variables': variables },
-    containers: { secrets, ...Object.fromEntries(containers) },
+    volumes: ['secrets:/data', ...shares.map(([owner]) => `secrets-${owner}:/shares/${owner}`)],
   };
 }
 
@@ -121,7 +149,7 @@ function containerOf(workload: Workload, instance: string, servers: readonly str
     command: ['holdfast', 'run', instance],
     ...((spec.role === 'gateway' || spec.role === 'console') && { ports: [`127.0.0.1:${port}:${port}`] }),
     ...(readyPath !== '/ready' && { healthcheck: check(readyPath) }),
-    volumes: [secretsVolume, ...(volumeGiB === undefined ? [] : [`${instance}:/data`])],
+    volumes: [secretsVolume(workload.name), ...(volumeGiB === undefined ? [] : [`${instance}:/data`])],
     depends_on: {
       ...after('completed_successfully', ['secrets', ...(postgresVariable ? ['postgres-setup'] : [])]),
       ...after('healthy', servers.includes(spec.role) ? [] : servers),

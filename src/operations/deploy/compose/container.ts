@@ -8,9 +8,12 @@ export interface Container {
 export interface Part {
   readonly fragments: Readonly<Record<string, object>>;
   readonly containers: Readonly<Record<string, Container>>;
+  /** The secrets that each group of its containers may read, by the name given to `secretsVolume`. */
+  readonly secrets?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
-export const secretsVolume = 'secrets:/secrets:ro';
+/** The container `secrets` fills this volume with the secrets of one service or group of servers. */
+export const secretsVolume = (owner: string): string => `secrets-${owner}:/secrets:ro`;
 
 /** Keeps Compose from taking a dollar sign for one of its variables. */
 export const literal = (text: string): string => text.replaceAll('$', () => '$$');

@@ -29,21 +29,42 @@ exec postgres -c listen_addresses="$HOST" -c unix_socket_directories=/tmp -c max
   -c synchronous_standby_names='ANY 1 (*)'
 `;
 
-/** It runs at every `up`, so it also adds the databases of new services and applies a new password. */
+/**
+ * It runs at every `up`, so it also adds the databases of new services and applies new passwords. Earlier
+ * releases gave every database to the role `app`. That role loses its password, and becomes a member of the
+ * new owners, so that an earlier Compose file works again.
+ */
 const setup = (databases: readonly string[]): string => `
 export PGPASSWORD=$(cat /secrets/postgres-password)
-psql -q -v ON_ERROR_STOP=1 -d "$PRIMARY" <<'SQL'
-\\set password \`cat /secrets/database-password\`
-SELECT 'CREATE ROLE app LOGIN IN ROLE pg_read_all_stats' WHERE to_regrole('app') IS NULL \\gexec
-ALTER ROLE app PASSWORD :'password';
-SELECT format('CREATE DATABASE %I OWNER app', name)
-  FROM unnest('{${databases.join()}}'::text[]) name
-  WHERE name NOT IN (SELECT datname FROM pg_database) \\gexec
+sql() { psql -q -v ON_ERROR_STOP=1 -v name=$name -v role=app_$name -d "\${PRIMARY/postgres\\?/$1?}"; }
+names="${databases.join(' ')}"
+earlier=$(psql -Atd "$PRIMARY" -c "SELECT datname FROM pg_database WHERE datdba = to_regrole('app')")
+for name in $earlier $names; do sql postgres <<'SQL'
+SET client_min_messages = warning;
+SELECT format('CREATE ROLE %I IN ROLE pg_read_all_stats', :'role')
+  WHERE to_regrole(quote_ident(:'role')) IS NULL \\gexec
+SELECT format('CREATE DATABASE %I', :'name')
+  WHERE :'name' NOT IN (SELECT datname FROM pg_database) \\gexec
+ALTER DATABASE :"name" OWNER TO :"role";
+REVOKE ALL ON DATABASE :"name" FROM PUBLIC;
+SELECT format('GRANT %I TO app', :'role'), 'ALTER ROLE app PASSWORD NULL'
+  WHERE to_regrole('app') IS NOT NULL \\gexec
 SQL
+done
+for name in $names; do sql $name <<'SQL'
+\\set password \`cat /secrets/database-password.:name\`
+ALTER ROLE :"role" LOGIN PASSWORD :'password';
+SELECT format('REASSIGN OWNED BY app TO %I', :'role') WHERE to_regrole('app') IS NOT NULL \\gexec
+SQL
+done
 `;
 
+export const databasePassword = (database: string): string => `database-password.${database}`;
+
 export const postgresUrl = (database: string): string =>
-  `postgres://app:{secret:database-password}@${hosts}/${database}`;
+  `postgres://app_${database}:{secret:${databasePassword(database)}}@${hosts}/${database}`;
+
+const owner = 'postgres.cluster';
 
 /** A primary and two replicas. A commit waits for one replica. Promotion is left to the operator. */
 export function postgresPart(databases: readonly string[]): Part {
@@ -69,12 +90,13 @@ export function postgresPart(databases: readonly string[]): Part {
     environment: { ...environment, NODE: name },
     volumes: [
       `${name}:/var/lib/postgresql/data`,
-      secretsVolume,
+      secretsVolume(owner),
       ...(name === first ? others.map((other) => `${other}:/others/${other}:ro`) : []),
     ],
   });
   return {
     fragments: { 'x-postgres': shared },
+    secrets: { [owner]: ['postgres-password', ...databases.map(databasePassword)] },
     containers: {
       ...Object.fromEntries(nodes.map((name) => [name, node(name)])),
       'postgres-setup': {
@@ -83,7 +105,7 @@ export function postgresPart(databases: readonly string[]): Part {
         entrypoint: bash(setup(databases)),
         healthcheck: { disable: true },
         environment: { PRIMARY: environment.PRIMARY },
-        volumes: [secretsVolume],
+        volumes: [secretsVolume(owner)],
         depends_on: after('healthy', nodes),
       },
     },

@@ -12,15 +12,19 @@ import {
 export const clusterNodes = [1, 2, 3, 4, 5, 6].map((number) => `redis-${number}`);
 export const registryNode = 'registry-redis';
 
+/** Whoever can write to the registry's Redis can register as any service, so it has its own password. */
+export const redisPassword = (nodes: readonly string[]): string =>
+  nodes.includes(registryNode) ? 'registry-redis-password' : 'redis-password';
+
 export const redisUrls = (nodes: readonly string[]): string =>
-  nodes.map((name) => `redis://:{secret:redis-password}@${name}:6379`).join();
+  nodes.map((name) => `redis://:{secret:${redisPassword(nodes)}}@${name}:6379`).join();
 
 /** The settings come on standard input, which keeps the password out of the process list. */
 const serve = (settings: readonly string[]): string => `exec redis-server - <<CONF
 bind $HOST
 dir /data
-requirepass $(cat /secrets/redis-password)
-masterauth $(cat /secrets/redis-password)
+requirepass $(cat /secrets/*redis-password)
+masterauth $(cat /secrets/*redis-password)
 save ""
 ${settings.join('\n')}
 CONF
@@ -60,7 +64,7 @@ ${serve([
   'cluster-replica-validity-factor 0',
 ])}`;
 
-const cli = 'export REDISCLI_AUTH=$(cat /secrets/redis-password)\nredis-cli -h "$HOST"';
+const cli = 'export REDISCLI_AUTH=$(cat /secrets/*redis-password)\nredis-cli -h "$HOST"';
 
 const server = (script: string, check: string): object => ({
   image: images.redis,
@@ -71,9 +75,9 @@ const server = (script: string, check: string): object => ({
   depends_on: after('completed_successfully', ['secrets']),
 });
 
-const own = (name: string): Container => ({
+const own = (name: string, owner: string): Container => ({
   environment: { HOST: '0.0.0.0', NODE: name },
-  volumes: [`${name}:/data`, secretsVolume],
+  volumes: [`${name}:/data`, secretsVolume(owner)],
 });
 
 /** A Redis Cluster for caches: three primaries with one replica each. */
@@ -81,12 +85,19 @@ export function redisClusterPart(): Part {
   const shared = server(clusterNode, 'cluster info | grep -q cluster_state:ok');
   return {
     fragments: { 'x-redis': shared },
-    containers: Object.fromEntries(clusterNodes.map((name) => [name, { '<<': shared, ...own(name) }])),
+    containers: Object.fromEntries(
+      clusterNodes.map((name) => [name, { '<<': shared, ...own(name, 'redis.cluster') }]),
+    ),
+    secrets: { 'redis.cluster': [redisPassword(clusterNodes)] },
   };
 }
 
 /** The registry needs one Redis that never evicts keys. */
 export function registryRedisPart(): Part {
   const settings = server(serve(['appendonly yes']), 'ping | grep -q PONG');
-  return { fragments: {}, containers: { [registryNode]: { ...settings, ...own(registryNode) } } };
+  return {
+    fragments: {},
+    containers: { [registryNode]: { ...settings, ...own(registryNode, 'redis.registry') } },
+    secrets: { 'redis.registry': [redisPassword([registryNode])] },
+  };
 }

@@ -1,7 +1,8 @@
 import { Worker } from 'node:worker_threads';
 import type { FastifyInstance } from 'fastify';
 import { internalPrefix, type ServiceContext } from '../../../application/service/index.ts';
-import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
+import { keyHeaders } from '../../../foundation/cluster-key/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import { type Calls, type DiscoveryView, instanceAt, type Upstream } from '../../../network/calls/index.ts';
 import { coordinatorName } from '../config/index.ts';
 import { limits } from '../limits.ts';
@@ -67,7 +68,7 @@ export class CoordinatorThread {
         if (this.#modules.length > 0) report(this.#stuckCount);
       },
     );
-    const headers = env.clusterKey === undefined ? {} : { [keyHeader]: env.clusterKey };
+    const headers = keyHeaders(env.clusterKey);
     for (const url of [`${internalPrefix}transactions`, `${internalPrefix}transactions/*`]) {
       app.route({
         method: ['GET', 'POST'],

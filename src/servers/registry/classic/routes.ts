@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, onSendHookHandler } from 'fastify';
-import type { ServiceContext } from '../../../application/service/index.ts';
+import { checkClaim, type ServiceContext } from '../../../application/service/index.ts';
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import {
   type ProbesHeld,
@@ -98,6 +98,7 @@ function addRoute(
       if (!withKey.has(request) && isFromPage) throw fromPage();
       const registration = parseRegistration(request.body);
       if (!withKey.has(request) && !access.mayRegister(registration.host)) throw notAllowed();
+      checkClaim(request, registration.service);
       const outcome = await classic.register(registration);
       const failure = problem(outcome);
       if (failure === 'no room') {
@@ -114,14 +115,14 @@ function addRoute(
 
 /** Whether there is a cluster key, and the request carries it. */
 function hasKey(
-  { env, requireKey }: ServiceContext,
+  { env, requireCaller }: ServiceContext,
   app: FastifyInstance,
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<boolean> {
   if (env.clusterKey === undefined) return Promise.resolve(false);
   return new Promise((resolve) => {
-    requireKey.call(app, request, reply, (error) => resolve(error === undefined));
+    requireCaller('*').call(app, request, reply, (error) => resolve(error === undefined));
   });
 }
 

@@ -1,0 +1,87 @@
+import { randomBytes } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { keyReloadMs, readKeyFile } from '../../foundation/cluster-key/index.ts';
+import { describeError } from '../../foundation/std/index.ts';
+import { openAuthority, provideIdentity } from '../certificates.ts';
+import { exitCodes, type RunCommand } from '../invocation.ts';
+import { replaceFile } from '../replace-file.ts';
+import { restoreMarkerOf } from '../up/driver/data-folder.ts';
+
+const keyName = 'cluster-key';
+/** How long the old key stays valid for calls that were begun with it. */
+const overlapMs = 30_000;
+
+const newSecret = (): string => randomBytes(32).toString('hex');
+
+/**
+ * `holdfast secrets [rotate]`. `DATA_DIR` keeps every secret. Each line of `HOLDFAST_SHARES` names a folder,
+ * and a secret that it gets; `identity:orders` stands for that service's certificate.
+ */
+export const run: RunCommand = async ({ args: [action], environment, out, err }) => {
+  const { DATA_DIR: home, HOLDFAST_SHARES: shares } = environment;
+  if (!home || !shares || (action !== undefined && action !== 'rotate')) {
+    err.line(
+      'This runs in a container of compose.yaml: docker compose run --rm secrets holdfast secrets [rotate]',
+    );
+    return exitCodes.usage;
+  }
+  if (existsSync(restoreMarkerOf(home))) {
+    err.line('A restore was interrupted: run holdfast restore again.');
+    return exitCodes.failed;
+  }
+  const distribute = (): void => {
+    const lines = shares
+      .trim()
+      .split('\n')
+      .map((line) => line.split(' '));
+    for (const [folder = '', own] of Map.groupBy(lines, ([each]) => each))
+      share(
+        home,
+        folder,
+        own.flatMap((line) => line.slice(1)),
+      );
+  };
+  const publish = (keys: readonly string[]): void => {
+    replaceFile(join(home, keyName), keys.join('\n'));
+    distribute();
+  };
+  try {
+    distribute();
+    if (action === undefined) return exitCodes.fine;
+    // After an interrupted rotation there are several, and a process may be sending any of them.
+    const [old, key] = [readKeyFile(join(home, keyName)), newSecret()];
+    publish([...old, key]);
+    await setTimeout(3 * keyReloadMs);
+    publish([key, ...old]);
+    out.line(`The new cluster key is in use. The old one is accepted for another ${overlapMs / 1_000} s.`);
+    await setTimeout(overlapMs);
+    publish([key]);
+    out.line('The old key is no longer accepted.');
+    return exitCodes.fine;
+  } catch (error) {
+    err.line(`The secrets cannot be written: ${describeError(error)}`);
+    return exitCodes.failed;
+  }
+};
+
+/** Files are readable by every user, because the images that mount a folder have different users. */
+function share(home: string, folder: string, names: readonly string[]): void {
+  const kept = new Set(names);
+  for (const name of names) {
+    const [, identity] = name.split(':');
+    if (identity === undefined) {
+      const [source, copy] = [join(home, name), join(folder, name)];
+      if (textOf(source) === '') replaceFile(source, newSecret());
+      if (textOf(copy) !== textOf(source)) replaceFile(copy, textOf(source));
+    } else {
+      provideIdentity(folder, identity, openAuthority(join(home, 'tls')), 0o644);
+      for (const file of ['tls.key', 'tls.crt', 'ca.crt']) kept.add(file);
+    }
+  }
+  for (const file of readdirSync(folder))
+    if (!kept.has(file)) rmSync(join(folder, file), { recursive: true });
+}
+
+const textOf = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');

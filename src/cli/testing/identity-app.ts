@@ -1,0 +1,78 @@
+// A project for the tests of service identity. Each service is this module, chosen by its name.
+
+import * as z from 'zod';
+import { defineApi, implement } from '../../application/api/index.ts';
+import { defineEvent } from '../../application/events/index.ts';
+import { callerOf } from '../../application/service/index.ts';
+import { defineSaga } from '../../application/transactions/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+
+const Charged = defineEvent('payments.charged', z.object({ cents: z.int() }));
+const seen = z.object({ caller: z.string().optional(), isOverLink: z.boolean() });
+
+const Payments = defineApi('payments', {
+  charge: { callers: ['orders'], output: seen },
+  rates: { output: seen },
+  whoami: { auth: 'required', output: z.string() },
+});
+
+const relay = {
+  http: 'GET /try/:what',
+  input: z.object({ what: z.string() }),
+  output: z.unknown(),
+} as const;
+const pay = defineSaga('pay', z.object({})).remote('hold', { service: 'payments' });
+
+const describe = ({
+  caller,
+  socket,
+}: {
+  caller?: string | undefined;
+  socket: { remoteAddress: unknown };
+}) => ({
+  caller,
+  isOverLink: socket.remoteAddress === undefined,
+});
+
+const payments = () =>
+  implement(Payments, {
+    allow: { users: ['orders'], actions: ['orders'], events: ['orders'] },
+    publishes: [Charged],
+    link: true,
+    actions: () => ({ hold: { run: ({ tx }) => tx.publish(Charged, { cents: 5 }) } }),
+    handlers: {
+      charge: (_, { request }) => describe(request),
+      rates: (_, { request }) => describe(request),
+      whoami: (_, { user }) => user.id,
+    },
+    http(app, { requireKey, requireCaller }) {
+      app.get('/own', { onRequest: requireKey }, callerOf);
+      app.get('/for-mail', { onRequest: requireCaller('mail') }, callerOf);
+    },
+  });
+
+/** Tries what the request names, and responds with the result or the error's message. */
+function client(name: string) {
+  const received: number[] = [];
+  return implement(defineApi(name, { relay }), {
+    uses: { payments: Payments },
+    sagas: { pay },
+    consumers: { count: { on: Charged, effect: ({ payload }) => received.push(payload.cents) } },
+    handlers: {
+      async relay({ what }, { payments, sagas }) {
+        try {
+          if (what === 'charge' || what === 'rates') return await payments[what]();
+          if (what === 'whoami') return await payments.whoami(undefined, { user: { id: 'ada' } });
+          if (what === 'events') return received;
+          return await sagas.pay.start({});
+        } catch (error) {
+          if (error instanceof HoldfastError) return `${error.code}: ${error.message}`;
+          throw error;
+        }
+      },
+    },
+  });
+}
+
+const name = process.env.HOLDFAST_SERVICE ?? '';
+export default name === 'payments' ? payments() : client(name);

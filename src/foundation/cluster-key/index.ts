@@ -1,0 +1,84 @@
+/**
+ * The cluster keys of this process. It sends the first and accepts all, so that a key can be replaced while
+ * the cluster runs. They are `CLUSTER_KEY` and `CLUSTER_KEY_SECONDARY`, or the lines of `CLUSTER_KEY_FILE`,
+ * which is read again when it changes.
+ */
+import { readFileSync } from 'node:fs';
+import { describeError, HoldfastError, keyHeader } from '../std/index.ts';
+
+/** The file is read again when a key is needed and the last read is this old. */
+export const keyReloadMs = 1_000;
+
+export const isClusterKey = (key: string): boolean => /^[\x21-\x7e]{1,512}$/.test(key);
+
+type Keys = readonly [string, ...string[]];
+
+/** Every key that this process has been given. Code that holds one of them is given the current ones. */
+const given = new Set<string>();
+let current: Keys | undefined;
+let file: string | undefined;
+let readAtMs = 0;
+
+/** Throws `invalid_argument` unless the file holds at least one key, and nothing else. */
+export function readKeyFile(path: string): Keys {
+  try {
+    const keys = readFileSync(path, 'utf8').trim().split(/\s+/);
+    if (keys.every(isClusterKey)) return keys as unknown as Keys;
+    throw new Error('it must have one key on each line, of at most 512 printable ASCII characters');
+  } catch (error) {
+    throw new HoldfastError('invalid_argument', `${path} cannot be used: ${describeError(error)}.`);
+  }
+}
+
+/**
+ * Makes the process follow a file, and returns the key to send. `inherited` is a key that the file had when
+ * a parent process read it. Throws as `readKeyFile` does.
+ */
+export function adoptKeyFile(path: string, inherited?: string): string {
+  const keys = readKeyFile(path);
+  if (inherited !== undefined) given.add(inherited);
+  use(keys);
+  [file, readAtMs] = [path, performance.now()];
+  return keys[0];
+}
+
+/** Makes the process also accept `secondary` in place of `key`, and returns `key`. */
+export function adoptKeys(key: string | undefined, secondary: string | undefined): string | undefined {
+  if (key !== undefined && secondary !== undefined) use([key, secondary]);
+  return key;
+}
+
+function use(keys: Keys): void {
+  current = keys;
+  given.add(keys[0]);
+}
+
+/** The keys that are accepted in place of `key`, the one to send first. Undefined if it stands alone. */
+export function acceptedKeys(key: string): Keys | undefined {
+  if (!given.has(key)) return undefined;
+  if (file !== undefined && performance.now() - readAtMs >= keyReloadMs) {
+    readAtMs = performance.now();
+    try {
+      use(readKeyFile(file));
+    } catch {
+      // A file that is being replaced leaves the previous keys in use.
+    }
+  }
+  return current;
+}
+
+/** Returns the key that has replaced `key`, or `key` itself. */
+export const currentKey = (key: string): string => acceptedKeys(key)?.[0] ?? key;
+
+/**
+ * Returns the headers of a request to an internal endpoint. The object follows a rotation of the key, so it
+ * can be kept: `const headers = keyHeaders(env.clusterKey)`.
+ */
+export function keyHeaders(key: string | undefined): Readonly<Record<string, string>> {
+  if (key === undefined) return {};
+  return {
+    get [keyHeader]() {
+      return currentKey(key);
+    },
+  };
+}

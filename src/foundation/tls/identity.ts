@@ -1,0 +1,40 @@
+import type { X509Certificate } from 'node:crypto';
+
+/** The identity of the CLI and the console, which may use everything. */
+export const operatorIdentity = 'operator';
+
+const suffix = '.service.holdfast.internal';
+
+/** The DNS name that makes a certificate a service's own. */
+export const identityHost = (service: string): string => service + suffix;
+
+/** Returns the service that a certificate names, or undefined unless it names exactly one. */
+export function identityIn({
+  subjectAltName = '',
+}: Pick<X509Certificate, 'subjectAltName'>): string | undefined {
+  // Node quotes a name that has a comma, and escapes the comma.
+  const hosts = subjectAltName
+    .split(', ')
+    .filter((each) => each.startsWith('DNS:') && each.endsWith(suffix));
+  const name = hosts.length === 1 ? hosts[0]?.slice('DNS:'.length, -suffix.length) : undefined;
+  return name !== undefined && /^[a-z0-9][a-z0-9-]*$/.test(name) ? name : undefined;
+}
+
+export const noIdentityText = `it does not have exactly one DNS name such as ${identityHost('orders')}`;
+
+/** A property, because HTTP/2 shows its socket only through a proxy. */
+const peer = Symbol('identity of the peer');
+
+type Identified = { [peer]?: string | undefined };
+
+export function withPeerIdentity<Socket extends object>(socket: Socket, name: string | undefined): Socket {
+  return Object.assign(socket, { [peer]: name });
+}
+
+/**
+ * Returns the service that sent a request, as its certificate names it. Undefined without service identity,
+ * and for a client of a public service.
+ */
+export function callerOf({ socket }: { readonly socket?: object | undefined }): string | undefined {
+  return (socket as Identified | undefined)?.[peer];
+}
