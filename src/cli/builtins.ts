@@ -354,6 +354,7 @@ export const builtins: readonly Builtin[] = [
     options: [
       ['--cut <names>', 'partition: what is cut off from the rest of its system, with commas between'],
       ['--scenario <file>', "run this scenario in place of the config's clients"],
+      ['--compose', 'on the running Compose stack, not under up'],
       ['--json', 'for programs: what happens, one JSON object a line'],
     ],
     examples: [

@@ -1,20 +1,29 @@
-import { resolve } from 'node:path';
+import { dirname, relative, resolve, sep } from 'node:path';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import type { DrillEvent, DrillReport } from '../../operations/control/index.ts';
 import { type CommandContext, loadTopology, type Topology } from '../../operations/topology/index.ts';
+import { DockerCompose } from '../compose/docker.ts';
+import { clientsVariable } from '../drill/compose/wire.ts';
+import { limits } from '../drill/limits.ts';
 import { choose, type Planned, planAll, readCut, running } from '../drill/plan.ts';
 import { writeReport } from '../drill/report.ts';
 import { type DrillEnd, runDrill } from '../drill/run.ts';
+import type { DrillControl, DrilledProcess } from '../drill/target.ts';
 import { verdictLines } from '../drill/verdict.ts';
 import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
 import { tableLines } from '../terminal/table.ts';
-import { type Found, findRunning } from '../up/driver/control-client.ts';
+import { findRunning } from '../up/driver/control-client.ts';
 import { onStopSignals } from '../up/driver/signals.ts';
 import { findWorkspace, noConfigText, shown } from '../workspace.ts';
 import { commandContext } from './context.ts';
 import { notRunningText } from './not-running.ts';
 
-type Running = Extract<Found, { kind: 'running' }>;
+/** Where drills run: under `up`, or on a Compose stack. */
+interface Site {
+  readonly client: DrillControl;
+  readonly rows: readonly DrilledProcess[];
+  readonly planned: readonly Planned[];
+}
 
 /** `holdfast drill`, `holdfast drill <name>|all [system]`, `holdfast drill stop`. */
 export const run: RunCommand = async (invocation) => {
@@ -32,13 +41,29 @@ export const run: RunCommand = async (invocation) => {
     return exitCodes.failed;
   }
   const topology = await withScenario(loaded.topology, invocation);
+  if (invocation.environment[clientsVariable]) {
+    await (await import('../drill/compose/serve-clients.ts')).serveClients(invocation, topology);
+    return exitCodes.fine;
+  }
   if (name === undefined) return list(invocation, topology);
   try {
     const planned = choose(topology, name, systemName);
     const { context, found } = await commandContext(topology, invocation);
+    if (options.compose === true) {
+      const { openStack } = await import('../drill/compose/stack.ts');
+      const home = dirname(workspace.configFile);
+      const compose = new DockerCompose(home, invocation.environment, { ignoresCtrlC: true });
+      const stack = await openStack(compose, topology, planned, scenarioInImage(invocation, home));
+      return await runAll(invocation, context, stack).finally(stack.close);
+    }
     if (found.kind !== 'running')
       throw new HoldfastError('unavailable', notRunningText(found, workspace.dataFolder));
-    return await runAll(invocation, context, found, running(planned, found.list.processes));
+    const rows = found.list.processes;
+    return await runAll(invocation, context, {
+      client: found.client,
+      rows,
+      planned: running(planned, rows),
+    });
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
     err.line(error.message);
@@ -58,7 +83,17 @@ async function withScenario(topology: Topology, { options, folder }: Invocation)
   };
 }
 
+/** The image has the project's files at the same paths from its working folder. */
+function scenarioInImage({ options, folder }: Invocation, home: string): string[] {
+  if (options.scenario === undefined) return [];
+  return ['--scenario', relative(home, resolve(folder, options.scenario)).replaceAll(sep, '/')];
+}
+
 async function stop({ options, folder, out, err }: Invocation): Promise<number> {
+  if (options.compose === true) {
+    err.line('A drill on a Compose stack is stopped with Ctrl-C, in its own terminal.');
+    return exitCodes.usage;
+  }
   const { dataFolder } = findWorkspace(options, folder);
   const found = await findRunning(dataFolder);
   if (found.kind !== 'running') {
@@ -76,8 +111,9 @@ async function stop({ options, folder, out, err }: Invocation): Promise<number> 
   return healed ? exitCodes.fine : exitCodes.failed;
 }
 
-function list({ out }: Invocation, topology: Topology): number {
-  const all = planAll(topology);
+function list({ out, options }: Invocation, topology: Topology): number {
+  const all = planAll(topology).filter(({ drill }) => drill.isPortable || options.compose !== true);
+  const command = `npx holdfast drill${options.compose === true ? ' --compose' : ''}`;
   const rows = [...new Set(all.map(({ drill }) => drill.name))].map((name) => {
     const same = all.filter(({ drill }) => drill.name === name);
     const systems = same.map(({ system }) => system.name).join(', ');
@@ -86,18 +122,17 @@ function list({ out }: Invocation, topology: Topology): number {
   const columns = [{ title: 'drill' }, { title: 'systems' }, { title: 'what happens' }];
   for (const line of tableLines(out, columns, rows)) out.line(line);
   out.line();
-  out.line('Start one with: npx holdfast drill <drill> [system]. All of them: npx holdfast drill all');
+  out.line(`Start one with: ${command} <drill> [system]. All of them: ${command} all`);
   return exitCodes.fine;
 }
 
 async function runAll(
   invocation: Invocation,
   context: CommandContext,
-  found: Running,
-  planned: readonly Planned[],
+  { client, rows, planned }: Site,
 ): Promise<number> {
   const { environment, out, err, options } = invocation;
-  const cut = readCut(options.cut, planned, found.list.processes);
+  const cut = readCut(options.cut, planned, rows);
   const interruption = new AbortController();
   const forget = onStopSignals(
     environment,
@@ -112,9 +147,10 @@ async function runAll(
         // A custom partition may leave no instance that can serve requests.
         drill: cut.length === 0 ? drill : { ...drill, isSpared: false },
         system,
-        client: found.client,
+        client,
         context,
-        rows: found.list.processes,
+        rows,
+        stepMaxMs: limits.stepMaxMs + (options.compose === true ? limits.containerHealthyMaxMs : 0),
         cut,
         interrupted: interruption.signal,
         tell: (event) => show(invocation, drill.summary, event),
@@ -127,7 +163,7 @@ async function runAll(
         },
       });
       if (end.kind !== 'judged') {
-        err.line(unjudgedText(end));
+        err.line(unjudgedText(end, options.compose === true ? 'docker compose ps -a' : 'npx holdfast ps'));
         if (end.leftBehind !== undefined)
           err.line(`The test data of the drill may not have been removed: ${end.leftBehind}`);
         return exitCodes.failed;
@@ -147,12 +183,10 @@ async function runAll(
   return reports.every(({ ok }) => ok) ? exitCodes.fine : exitCodes.failed;
 }
 
-function unjudgedText(end: Exclude<DrillEnd, { readonly kind: 'judged' }>): string {
+function unjudgedText(end: Exclude<DrillEnd, { readonly kind: 'judged' }>, ps: string): string {
   if (end.kind === 'lost')
     return 'Another user has stopped the drill, or holdfast up has ended: no verdict.';
-  const state = end.healed
-    ? 'All faults are removed.'
-    : 'Not all are ready again: npx holdfast ps shows which.';
+  const state = end.healed ? 'All faults are removed.' : `Not all are ready again: ${ps} shows which.`;
   return `${state} There is no verdict.`;
 }
 

@@ -12,18 +12,28 @@ export interface ComposeProcess {
   readonly done: Promise<void>;
 }
 
+/** A row of `docker compose ps`. `Health` is empty without a health check. */
+export type ComposeContainer = Readonly<Record<'Project' | 'Service' | 'State' | 'Health', string>>;
+
 /** Runs `docker compose` in a project's folder. Variables such as `COMPOSE_FILE` select the stack as usual. */
 export class DockerCompose {
   readonly folder: string;
   readonly #environment: NodeJS.ProcessEnv;
+  readonly #detached: boolean;
 
-  constructor(folder: string, environment: NodeJS.ProcessEnv) {
+  /** With `ignoresCtrlC`, the terminal's signal does not reach the commands, so they finish. */
+  constructor(folder: string, environment: NodeJS.ProcessEnv, { ignoresCtrlC = false } = {}) {
+    this.#detached = ignoresCtrlC && process.platform !== 'win32';
     this.folder = folder;
     this.#environment = environment;
   }
 
   start(args: readonly string[]): ComposeProcess {
-    const child = spawn('docker', ['compose', ...args], { cwd: this.folder, env: this.#environment });
+    const child = spawn('docker', ['compose', ...args], {
+      cwd: this.folder,
+      env: this.#environment,
+      detached: this.#detached,
+    });
     let errors = '';
     child.stderr.on('data', (chunk) => {
       errors = (errors + chunk).slice(-limits.quotedErrorLengthMax);
@@ -54,14 +64,18 @@ export class DockerCompose {
     return output;
   }
 
-  /** Returns the state of each container that is not stopped, such as `running` or `paused`, by service. */
-  async states(): Promise<Map<string, string>> {
-    const output = (await this.run('ps', '--format', 'json')).trim();
+  /** Lists the containers that are not stopped, of these services or of all. */
+  async containers(...services: string[]): Promise<ComposeContainer[]> {
+    const output = (await this.run('ps', '--format', 'json', ...services)).trim();
     // Compose before 2.21 prints one array, and later versions one object a line.
-    const rows: { Service: string; State: string }[] = output
+    const rows: ComposeContainer[] = output
       .split('\n')
       .flatMap((line) => (line === '' ? [] : JSON.parse(line)));
-    const live = rows.filter(({ State }) => !['created', 'exited', 'dead'].includes(State));
-    return new Map(live.map(({ Service, State }) => [Service, State]));
+    return rows.filter(({ State }) => !['created', 'exited', 'dead'].includes(State));
+  }
+
+  /** Returns the state of each container that is not stopped, such as `running` or `paused`, by service. */
+  async states(): Promise<Map<string, string>> {
+    return new Map((await this.containers()).map(({ Service, State }) => [Service, State]));
   }
 }

@@ -12,6 +12,8 @@ export interface Drill {
   readonly engine?: EngineName;
   /** It runs the clients of the system's `transactions` in place of the usual ones. */
   readonly isTransactional?: boolean;
+  /** It only kills, stops, pauses and restarts instances, which Compose can do too. */
+  readonly isPortable?: boolean;
   isFor(system: ResolvedSystem, topology: Topology): boolean;
   run(drillTarget: DrillTarget): Promise<void>;
 }

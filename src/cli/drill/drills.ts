@@ -1,8 +1,8 @@
-import type { ProcessRow } from '../../operations/control/index.ts';
 import type { ResolvedSystem, Topology } from '../../operations/topology/index.ts';
 import type { Drill } from './drill.ts';
 import { engineDrills } from './engine-drills.ts';
 import { limits } from './limits.ts';
+import type { DrilledProcess } from './target.ts';
 import { transactionDrills } from './transaction-drills.ts';
 
 const processes: readonly Drill[] = [
@@ -184,13 +184,15 @@ export function drillsFor(system: ResolvedSystem, topology: Topology): readonly 
     return program?.command !== undefined && system.services.includes(service);
   });
   return [
-    ...processes,
+    ...processes.map(portable),
     ...(hasCommand ? [] : machines),
     ...engineDrills,
     ...transactionDrills,
-    ...outages,
+    ...outages.map(portable),
   ].filter((each) => each.isFor(system, topology));
 }
+
+const portable = (drill: Drill): Drill => ({ ...drill, isPortable: true });
 
 /** Whether any service of the system has more than one instance. */
 function hasSpares({ services }: ResolvedSystem, topology: Topology): boolean {
@@ -205,9 +207,10 @@ function countOf(name: string, { processes: all }: Topology): number {
   return all.filter(({ service }) => service === name).length;
 }
 
-const namesOf = (rows: readonly ProcessRow[]): readonly string[] => rows.map(({ instance }) => instance);
+const namesOf = (rows: readonly DrilledProcess[]): readonly string[] =>
+  rows.map(({ instance }) => instance);
 
-function listed(rows: readonly ProcessRow[]): string {
+function listed(rows: readonly DrilledProcess[]): string {
   const names = namesOf(rows);
   return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }

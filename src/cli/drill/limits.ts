@@ -23,6 +23,9 @@ export const limits = {
   /** A lock of this age belongs to a transaction that waits for a vote. */
   preparedMs: 100,
   metricsTimeoutMs: 2_000,
+  /** Timeout for a container to be healthy again: the `start_period` of its health check. */
+  containerHealthyMaxMs: 120_000,
+  containerPollMs: 1_000,
 
   slowLinkMs: 150,
   /** A lossy link alternates between dropping and passing all traffic, for this long each. */

@@ -9,6 +9,7 @@ import {
 } from '../../operations/topology/index.ts';
 import type { Drill } from './drill.ts';
 import { drillsFor } from './drills.ts';
+import type { DrilledProcess } from './target.ts';
 
 /** A drill on a system. */
 export interface Planned {
@@ -23,13 +24,19 @@ export function planAll(topology: Topology): readonly Planned[] {
   );
 }
 
-/** Gives each system that has a scenario, and no drill clients, clients that run the scenario. */
-function drillable(topology: Topology): ResolvedSystem[] {
+/**
+ * Gives each system that has a scenario, and no drill clients, clients that run the scenario. In a
+ * deployment, `databases` has the URL of each service's database.
+ */
+export function drillable(
+  topology: Topology,
+  databases?: Readonly<Record<string, string>>,
+): ResolvedSystem[] {
   return topology.systems.map((system) => {
     const { scenario, drill } = system;
     if (scenario === undefined || drill !== undefined) return system;
     const startClients = async (context: DrillContext): Promise<Clients> =>
-      (await import('./scenario.ts')).startScenario(scenario, topology, context);
+      (await import('./scenario.ts')).startScenario(scenario, topology, context, databases);
     return { ...system, drill: { clients: async () => ({ startClients }) } };
   });
 }
@@ -105,7 +112,7 @@ export function running(planned: readonly Planned[], rows: readonly ProcessRow[]
 export function readCut(
   text: string | undefined,
   planned: readonly Planned[],
-  rows: readonly ProcessRow[],
+  rows: readonly DrilledProcess[],
 ): readonly string[] {
   if (text === undefined) return [];
   const [one, second] = planned;

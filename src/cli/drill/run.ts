@@ -1,27 +1,19 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { describeError, HoldfastError, must } from '../../foundation/std/index.ts';
-import type {
-  ClientSample,
-  DrillEvent,
-  DrillReport,
-  Phase,
-  ProcessRow,
-  Step,
-} from '../../operations/control/index.ts';
+import type { ClientSample, DrillEvent, DrillReport, Phase, Step } from '../../operations/control/index.ts';
 import type { Check, Clients, CommandContext, ResolvedSystem } from '../../operations/topology/index.ts';
-import type { ControlClient } from '../up/driver/control-client.ts';
 import { ClientStats } from './client-stats.ts';
 import type { Drill } from './drill.ts';
 import { limits } from './limits.ts';
-import { DrillTarget } from './target.ts';
+import { type DrillControl, type DrilledProcess, DrillTarget } from './target.ts';
 import { outcomeOf, shortened } from './verdict.ts';
 
 export interface DrillOptions {
   readonly drill: Drill;
   readonly system: ResolvedSystem;
-  readonly client: ControlClient;
+  readonly client: DrillControl;
   readonly context: CommandContext;
-  readonly rows: readonly ProcessRow[];
+  readonly rows: readonly DrilledProcess[];
   readonly cut: readonly string[];
   /** Aborted when the user presses Ctrl-C. */
   readonly interrupted: AbortSignal;

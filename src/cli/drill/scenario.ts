@@ -17,6 +17,7 @@ import {
 import {
   type AnyTables,
   type Database,
+  type DatabasePlace,
   databasePlace,
   openDatabase,
 } from '../../storage/database/index.ts';
@@ -41,6 +42,7 @@ export async function startScenario(
   source: ScenarioSource,
   topology: Topology,
   context: DrillContext,
+  databaseUrls?: Readonly<Record<string, string>>,
 ): Promise<Clients> {
   const scenario = await loadScenario(source);
   if (scenario.workload === undefined || scenario.invariant === undefined)
@@ -54,7 +56,7 @@ export async function startScenario(
       error: isRefusal ? undefined : error,
     }),
   );
-  const databases = await openDatabases(topology, context);
+  const databases = await openDatabases(topology, context, databaseUrls);
   const { close, ...calls } = connectClient(
     context.registries,
     { ...context, routed: routedServices(topology) },
@@ -136,16 +138,30 @@ async function withRecordedFetch(outcomes: Outcomes, work: () => Promise<void>):
   });
 }
 
-/** Opens the databases where the services of the running `up` have them. */
 async function openDatabases(
   topology: Topology,
-  { dataFolder }: DrillContext,
+  context: DrillContext,
+  urls: Readonly<Record<string, string>> | undefined,
 ): Promise<Map<string, Database<AnyTables>>> {
+  const places = urls
+    ? Object.entries(urls).map(([service, url]) => [service, { url }] as const)
+    : await findDatabases(topology, context);
+  const databases = new Map<string, Database<AnyTables>>();
+  for (const [service, place] of places)
+    databases.set(service, await openDatabase(place, { host: nodeHost({ faultsAllowed: false }) }));
+  return databases;
+}
+
+/** Finds the databases where the services of the running `up` have them. */
+async function findDatabases(
+  topology: Topology,
+  { dataFolder }: DrillContext,
+): Promise<Map<string, DatabasePlace>> {
   const up = await findRunning(dataFolder);
   const hasEngines = up.kind === 'running' && up.list.processes.some(({ role }) => role === 'engine');
   const urlOf = hasEngines ? engineUrl.bind(undefined, readLayout(dataFolder)) : undefined;
   const specs = fillPlaceholders(topology.processes, { host: loopback, dataFolder }, urlOf);
-  const databases = new Map<string, Database<AnyTables>>();
+  const databases = new Map<string, DatabasePlace>();
   for (const spec of new Map(
     specs.filter(({ role }) => role === 'service').map((each) => [each.service, each]),
   ).values()) {
@@ -154,8 +170,7 @@ async function openDatabases(
       ...spec.env,
       ...dataVariables(spec, dataFolder),
     });
-    if ('url' in place || existsSync(place.file))
-      databases.set(spec.service, await openDatabase(place, { host: nodeHost({ faultsAllowed: false }) }));
+    if ('url' in place || existsSync(place.file)) databases.set(spec.service, place);
   }
   return databases;
 }

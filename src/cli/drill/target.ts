@@ -1,18 +1,26 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Fault } from '../../foundation/host/index.ts';
 import { HoldfastError, keyHeader, must } from '../../foundation/std/index.ts';
-import type { Action, FaultPlan, ProcessRow } from '../../operations/control/index.ts';
+import type { Action, FaultPlan, ProcessList, ProcessRow } from '../../operations/control/index.ts';
 import type { CommandContext, ResolvedSystem } from '../../operations/topology/index.ts';
-import type { ControlClient } from '../up/driver/control-client.ts';
+import type { DrillClient } from '../up/driver/drill-client.ts';
 import { loopback } from '../up/options.ts';
 import { limits } from './limits.ts';
 
+/** What carries out a drill's actions: `up`, or Compose. */
+export interface DrillControl {
+  list(): Promise<Pick<ProcessList, 'draining' | 'processes' | 'events'>>;
+  readonly drills: DrillClient;
+}
+
+export type DrilledProcess = Pick<ProcessRow, 'service' | 'instance' | 'port'>;
+
 export interface DrillTargetOptions {
-  readonly client: ControlClient;
+  readonly client: DrillControl;
   readonly context: CommandContext;
   readonly system: ResolvedSystem;
-  /** All processes that `up` runs. */
-  readonly rows: readonly ProcessRow[];
+  /** All processes of the topology that run. */
+  readonly rows: readonly DrilledProcess[];
   /** Instances or services that the user wants to be cut off. */
   readonly cut: readonly string[];
   /** Aborted when the drill has to end. */
@@ -38,12 +46,12 @@ export class DrillTarget {
   }
 
   /** All instances of the system. */
-  get instances(): readonly ProcessRow[] {
+  get instances(): readonly DrilledProcess[] {
     return this.#options.rows.filter(({ service }) => this.system.services.includes(service));
   }
 
   /** Returns an instance's metrics in the Prometheus text format. */
-  async metricsOf({ port }: ProcessRow): Promise<string> {
+  async metricsOf({ port }: DrilledProcess): Promise<string> {
     const { clusterKey } = this.#options.context;
     const headers = clusterKey === undefined ? {} : { [keyHeader]: clusterKey };
     const signal = AbortSignal.timeout(limits.metricsTimeoutMs);
@@ -57,7 +65,7 @@ export class DrillTarget {
   }
 
   /** Returns the instances that have a peer to fail over to, the leader first. */
-  async spared(): Promise<readonly ProcessRow[]> {
+  async spared(): Promise<readonly DrilledProcess[]> {
     const spared = this.instances.filter((one) =>
       this.instances.some(({ service, instance }) => service === one.service && instance !== one.instance),
     );
@@ -68,13 +76,13 @@ export class DrillTarget {
   }
 
   /** Returns one instance of each replicated service: the leader, or else the first. */
-  async victims(services: readonly string[] = this.system.services): Promise<readonly ProcessRow[]> {
+  async victims(services: readonly string[] = this.system.services): Promise<readonly DrilledProcess[]> {
     const spared = await this.spared();
     return services.flatMap((name) => spared.find(({ service }) => service === name) ?? []);
   }
 
   /** Returns the instances that `--cut` names, or by default those of `victims`. */
-  async cutOff(): Promise<readonly ProcessRow[]> {
+  async cutOff(): Promise<readonly DrilledProcess[]> {
     const { cut } = this.#options;
     if (cut.length === 0) return this.victims();
     return this.instances.filter(
@@ -109,7 +117,7 @@ export class DrillTarget {
   }
 
   /** Injects the same fault into each of the instances. */
-  async afflict(instances: readonly ProcessRow[], fault: Fault): Promise<void> {
+  async afflict(instances: readonly DrilledProcess[], fault: Fault): Promise<void> {
     await this.impose(Object.fromEntries(instances.map(({ instance }) => [instance, [fault]])));
   }
 
@@ -127,9 +135,9 @@ export class DrillTarget {
   /**
    * Applies a fault to all traffic between these instances and the rest of the system, in both directions.
    */
-  between(group: readonly ProcessRow[], harm: { delayMs: number } | { drop: true }): FaultPlan {
+  between(group: readonly DrilledProcess[], harm: { delayMs: number } | { drop: true }): FaultPlan {
     const rest = this.instances.filter((each) => !group.includes(each));
-    const towards = (others: readonly ProcessRow[]): readonly Fault[] =>
+    const towards = (others: readonly DrilledProcess[]): readonly Fault[] =>
       others.flatMap(({ instance, port }) => [
         { kind: 'call', instance, ...harm },
         { kind: 'network', peer: `${loopback}:${port}`, ...harm },

@@ -1,0 +1,30 @@
+import type { ClientOperation } from '../../../operations/topology/index.ts';
+
+/**
+ * The protocol between `holdfast drill --compose` and its clients, which run in a container because a host
+ * may be unable to reach the others. It is one JSON object a line, on the container's standard streams.
+ */
+
+/** With this variable set to `version`, `holdfast drill` serves the protocol. */
+export const clientsVariable = 'HOLDFAST_DRILL_CLIENTS';
+export const version = '1';
+
+/** Precedes each line of the container, so that clients may print lines of their own. */
+export const marker = 'holdfast-drill ';
+
+export type Call =
+  | { readonly method: 'ping' | 'stop' | 'check' | 'cleanUp' }
+  | { readonly method: 'leader'; readonly system: string }
+  | {
+      readonly method: 'start';
+      readonly system: string;
+      /** The services that the stack has. */
+      readonly services: readonly string[];
+      /** The URL of each service's database, for a scenario. */
+      readonly databases: Readonly<Record<string, string>>;
+    };
+
+export type Message =
+  | { readonly id: number; readonly result?: unknown; readonly error?: string }
+  /** The two processes share no clock, so `startMs` counts from when the message is sent. */
+  | { readonly operation: ClientOperation };
