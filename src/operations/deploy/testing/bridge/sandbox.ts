@@ -85,7 +85,10 @@ export class Sandbox {
 
   #asUser(command: readonly string[], more: readonly string[] = []): string[] {
     const { uid, capabilities, env, workingDir, hostname } = this.#spec;
-    const bounds = capabilities && ['-all', ...capabilities.map((each) => `+${each.toLowerCase()}`)];
+    const bounds = capabilities && [
+      '-all',
+      ...capabilities.map((each) => `+${each.toLowerCase().replace('cap_', '')}`),
+    ];
     return [
       ...['setpriv', `--reuid=${uid}`, `--regid=${uid}`, '--clear-groups', '--no-new-privs'],
       ...(bounds ? [`--bounding-set=${bounds}`] : []),
