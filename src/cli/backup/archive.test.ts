@@ -56,7 +56,7 @@ it('returns what was written, also with long and non-ASCII paths and empty files
 });
 
 it('reads the stored archive of version 1', async () => {
-  expect(await contentsOf(join(import.meta.dirname, 'testdata/version-1.tgz'))).toEqual({
+  expect(await contentsOf(join(import.meta.dirname, 'testdata/version-1.tar.gz'))).toEqual({
     'data/notes': 'folder',
     'data/notes/note.txt': 'Written by version 1.\n',
   });
