@@ -6,10 +6,10 @@ import {
   type Network,
   type Random,
 } from '../../foundation/host/index.ts';
+import { Prng } from '../../foundation/std/index.ts';
 import { type MachineClock, SimulatedClock } from './clock.ts';
 import { SimulatedDisk } from './disk/disk.ts';
 import type { Medium } from './disk/medium.ts';
-import { SimulatedRandom } from './random.ts';
 import { SimulatedNetwork } from './stream/network.ts';
 import type { Stack } from './stream/stack.ts';
 import { Lifetime } from './timeline.ts';
@@ -52,7 +52,7 @@ export class Process implements Host {
       host,
       recorder,
     });
-    this.random = new SimulatedRandom(options.randomSeed);
+    this.random = new Prng(options.randomSeed);
     this.network = new SimulatedNetwork({ stack, process: life, post, host, recorder });
     this.disk = new SimulatedDisk({
       medium,

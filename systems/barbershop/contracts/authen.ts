@@ -2,18 +2,7 @@ import { defineApi } from 'holdfast';
 import { z } from 'zod';
 import { usernameKey } from '../authen/core/fields.ts';
 import { limits } from '../authen/limits.ts';
-import {
-  ById,
-  Detail,
-  idIn,
-  listOf,
-  Names,
-  notFound,
-  param,
-  status,
-  Time,
-  WithMessage,
-} from './schemas.ts';
+import { ById, Detail, Info, idIn, listOf, Names, notFound, param, status, Time } from './schemas.ts';
 
 /** A body that is not an object is a form without fields. `type` is the older name of `user_type`. */
 const form = <Fields extends z.ZodObject>(fields: Fields) =>
@@ -122,7 +111,7 @@ export const AuthenApi = defineApi(
       auth: 'required',
       inputIn: 'query',
       input: z.object({ user_id: param(Given.transform(idIn)), new_rating: param(Rating) }),
-      output: WithMessage.extend({ new_rating: z.number() }),
+      output: Info.extend({ new_rating: z.number() }),
       errors: { ...notFound, refused: { status: 403 } },
     },
     remove: { http: 'DELETE /users/delete/:id', auth: 'required', input: ById, errors: notFound },
@@ -136,7 +125,7 @@ export const AuthenApi = defineApi(
       errors: { not_found: { status: 400 } },
     },
     status,
-    sleep: { http: 'GET /utilities/sleepy', status: 202, abortable: true, output: WithMessage },
+    sleep: { http: 'GET /utilities/sleepy', status: 202, abortable: true, output: Info },
     keys: {
       http: 'GET /.well-known/jwks.json',
       output: z.object({ keys: z.array(z.unknown()).readonly() }),

@@ -21,8 +21,8 @@ export const listOf = (noun: string) =>
 
 export const Time = z.string().meta({ format: 'date-time' });
 export const Names = z.object({ first_name: z.string(), last_name: z.string() });
-export const WithMessage = z.object({ message: z.string() });
+export const Info = z.object({ message: z.string() });
 export const Detail = z.object({ detail: z.string() });
 
 export const notFound = { not_found: { status: 404 } } as const;
-export const status = { http: 'GET /utilities/status', status: 202, output: WithMessage } as const;
+export const status = { http: 'GET /utilities/status', status: 202, output: Info } as const;

@@ -53,12 +53,8 @@ export const get: SystemCommand = {
   },
 };
 
-async function write(
-  context: CommandContext,
-  given: Arguments,
-  replicaRequest: ReplicaRequest,
-): Promise<number> {
-  const response = await sendInSession(context, given, replicaRequest);
+async function write(context: CommandContext, given: Arguments, request: ReplicaRequest): Promise<number> {
+  const response = await sendInSession(context, given, request);
   if (response.status >= 300) return refused(context, response);
   context.print(`${response.fields.result} on ${response.replica}`);
   if (response.status === 202) {
@@ -71,14 +67,14 @@ async function write(
 async function sendInSession(
   context: CommandContext,
   given: Arguments,
-  replicaRequest: ReplicaRequest,
+  request: ReplicaRequest,
 ): Promise<ReplicaResponse> {
   const token = given.fresh ? '' : readToken(context.dataFolder);
   const headers = {
     ...(token === '' ? {} : { 'causal-metadata': token }),
     ...(given.copies === undefined ? {} : { copies: given.copies }),
   };
-  const response = await send(context, given.replica, { ...replicaRequest, headers });
+  const response = await send(context, given.replica, { ...request, headers });
   const metadata = response.fields['causal-metadata'];
   // Empty metadata comes from a fresh session, which also discards the previous token.
   if (metadata === '') forgetToken(context.dataFolder);
