@@ -65,7 +65,7 @@ export class ComposeSite implements Site {
     this.name = `the Compose project ${name}`;
     this.project = name;
     const instances = this.#containers.filter(
-      (each) => services[each]?.command?.[0] === 'holdfast' && !isServer(each),
+      (each) => services[each]?.command?.slice(0, 2).join(' ') === 'holdfast run' && !isServer(each),
     );
     this.services = [...new Set(instances.map((each) => each.replace(/-\d+$/, '')))];
     this.elsewhere = instances.filter((each) => {
