@@ -82,6 +82,7 @@ function appPart({ workloads, serviceIdentity }: Deployment, image: string): Par
     ...{ HOST, HOLDFAST_REGISTRY, HOLDFAST_COLLECTOR, DATA_DIR: '' },
     HOLDFAST_SECRETS: '/secrets',
     CLUSTER_KEY_FILE: '/secrets/cluster-key',
+    HOLDFAST_METRICS_TOKEN: `\${HOLDFAST_METRICS_TOKEN:-}`,
     ...(serviceIdentity && {
       HOLDFAST_SERVICE_IDENTITY: 'on',
       HOLDFAST_TLS_CERT: '/secrets/tls.crt',
