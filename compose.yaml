@@ -33,6 +33,7 @@ x-variables: &variables
   DATA_DIR: ""
   HOLDFAST_SECRETS: /secrets
   CLUSTER_KEY_FILE: /secrets/cluster-key
+  HOLDFAST_METRICS_TOKEN: ${HOLDFAST_METRICS_TOKEN:-}
   HOLDFAST_TRUSTED_NETWORK: "true"
 x-postgres: &postgres
   image: postgres:17-bookworm
