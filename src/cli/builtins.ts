@@ -128,8 +128,8 @@ export const builtins: readonly Builtin[] = [
       ['--yes', 'replace the file if it exists'],
     ],
     examples: [
-      ['npx holdfast backup shop.tgz', 'the data of up, whether it runs or not'],
-      ['npx holdfast restore shop.tgz', 'verify the archive, then replace all data with it'],
+      ['npx holdfast backup ../shop.tgz', 'the data of up, whether it runs or not'],
+      ['npx holdfast restore ../shop.tgz', 'verify the archive, then replace all data with it'],
     ],
     load: async () => (await import('./commands/backup.ts')).run,
   },
@@ -142,7 +142,16 @@ export const builtins: readonly Builtin[] = [
     options: [
       ['--name <name>', "of the Compose project or the namespace (the package's name)"],
       ['--image <image>', "the project's image (localhost/<name>:dev)"],
-      ['--tls <secret>', 'kubernetes: mutual TLS from this Secret'],
+      [
+        '--tls <secret>',
+        'kubernetes: mutual TLS from this Secret; with serviceIdentity, <secret>-<service>',
+      ],
+      ['--issuer <name>', 'kubernetes: Certificates for those Secrets, from this cert-manager Issuer'],
+      ['--prometheus <namespace>', 'kubernetes: a PodMonitor, and access for the Prometheus there'],
+      ['--ingress <class>', 'kubernetes: an Ingress of this class'],
+      ['--route <namespace/name>', 'kubernetes: an HTTPRoute on this Gateway'],
+      ['--host <name>', 'kubernetes: the host of the Ingress or HTTPRoute (any)'],
+      ['--proxies <where>', "kubernetes: the namespace of the ingress's pods, or a load balancer's CIDRs"],
       ['--out <folder>', 'kubernetes: where to write (kubernetes, beside the config)'],
     ],
     examples: [
@@ -387,7 +396,7 @@ export const builtins: readonly Builtin[] = [
   {
     ...action('restore', 'put an ejected one back; with a file, restore a backup', [
       ['npx holdfast restore echo-a-1', 'after holdfast eject echo-a-1; a restart does it too'],
-      ['npx holdfast restore shop.tgz', 'an archive of holdfast backup; its path has a dot or a slash'],
+      ['npx holdfast restore ../shop.tgz', 'an archive of holdfast backup; its path has a dot or a slash'],
     ]),
     options: [
       ['--compose', 'a backup: into the Compose stack, not the data folder of up'],

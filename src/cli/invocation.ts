@@ -24,6 +24,12 @@ export interface Invocation {
     readonly name?: string | undefined;
     readonly image?: string | undefined;
     readonly tls?: string | undefined;
+    readonly issuer?: string | undefined;
+    readonly prometheus?: string | undefined;
+    readonly ingress?: string | undefined;
+    readonly route?: string | undefined;
+    readonly host?: string | undefined;
+    readonly proxies?: string | undefined;
     readonly scenario?: string | undefined;
     readonly seed?: string | undefined;
     readonly seeds?: string | undefined;

@@ -1,7 +1,9 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { basename, dirname, join, resolve } from 'node:path';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import {
+  type Ingress,
   planDeployment,
   renderCompose,
   renderKubernetes,
@@ -16,11 +18,33 @@ import { shown } from '../workspace.ts';
 import { askDatabase } from './db.ts';
 import { loadProject, type Project } from './project.ts';
 
+const label = '[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?';
+const dnsName = `${label}(\\.${label})*`;
+const cidr = '[\\da-f.:]+/\\d{1,3}';
+const whole = (pattern: string): RegExp => new RegExp(`^(${pattern})$`);
+
 const rules = {
   name: [/^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/, 'up to 63 small letters, digits and dashes'],
   image: [/^[a-z0-9][\w./:-]*(@sha256:[0-9a-f]{64})?$/, 'like registry.example.com/shop:1.0'],
   tls: [/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, 'the name of a Secret'],
+  issuer: [whole(dnsName), 'the name of an Issuer'],
+  prometheus: [whole(label), 'the name of a namespace'],
+  ingress: [whole(dnsName), 'the name of an IngressClass'],
+  route: [whole(`${label}/${dnsName}`), "a Gateway's namespace and name, like infra/public"],
+  host: [whole(`(\\*\\.)?${dnsName}`), 'like shop.example.com'],
+  proxies: [whole(`${label}|${cidr}(,${cidr})*`), 'a namespace, or CIDRs like 10.0.0.0/24,10.0.1.0/24'],
 } as const;
+
+const forKubernetes = [
+  'tls',
+  'out',
+  'issuer',
+  'prometheus',
+  'ingress',
+  'route',
+  'host',
+  'proxies',
+] as const;
 
 /** `holdfast render compose|kubernetes [system...]` */
 export const run: RunCommand = async (invocation) => {
@@ -39,8 +63,9 @@ export const run: RunCommand = async (invocation) => {
     const name = options.name ?? labelOf(manifest.name ?? basename(home));
     const image = options.image ?? `localhost/${name}:dev`;
     const deployment = planDeployment(project.topology, name, await onSqlite(project, invocation));
-    const manifests =
-      target === 'compose' ? undefined : renderKubernetes(deployment, { image, tlsSecret: options.tls });
+    const { tls: tlsSecret, issuer, prometheus: prometheusNamespace } = options;
+    const settings = { image, tlsSecret, issuer, prometheusNamespace, ingress: ingressOf(options) };
+    const manifests = target === 'compose' ? undefined : renderKubernetes(deployment, settings);
     const place = manifests === undefined ? home : resolve(folder, options.out ?? join(home, 'kubernetes'));
     write(place, manifests?.files ?? new Map([['compose.yaml', renderCompose(deployment, image)]]));
     const added = addMissing(home, target === 'compose');
@@ -53,6 +78,8 @@ export const run: RunCommand = async (invocation) => {
       out.line(
         `They need the Secret ${name} in the namespace ${name}, with: ${manifests.secretKeys.join(', ')}.`,
       );
+      const { tlsSecrets } = manifests;
+      if (tlsSecrets.length > 0) out.line(`They need certificates in: ${tlsSecrets.join(', ')}.`);
       out.exact(`Apply them with: kubectl apply -k ${shown(place, folder) || '.'}`);
     }
     return exitCodes.fine;
@@ -66,14 +93,38 @@ function usageProblem({ args: [target], options }: Invocation): string | undefin
   if (target !== 'compose' && target !== 'kubernetes') {
     return `"${target}" cannot be rendered: use compose or kubernetes.`;
   }
-  if (target === 'compose' && (options.tls ?? options.out) !== undefined) {
-    return '--tls and --out are for kubernetes only.';
-  }
+  const misplaced = forKubernetes.find((option) => options[option] !== undefined);
+  if (target === 'compose' && misplaced) return `--${misplaced} is for kubernetes only.`;
   for (const [option, [pattern, rule]] of Object.entries(rules)) {
     const value = options[option as keyof typeof rules];
     if (value !== undefined && !pattern.test(value)) return `--${option} must be ${rule}, not "${value}".`;
   }
-  return undefined;
+  return ingressProblem(options);
+}
+
+function ingressProblem({ ingress, route, host, proxies }: Invocation['options']): string | undefined {
+  if (ingress && route) return 'Use --ingress or --route, not both.';
+  if (!ingress && !route) return (host ?? proxies) && '--host and --proxies need --ingress or --route.';
+  if (proxies === undefined) {
+    const why = 'or all clients would share one rate limit';
+    return `Add --proxies with the namespace of the proxy's pods, or the CIDRs of a load balancer, ${why}.`;
+  }
+  const invalid = proxies.split(',').find((each) => {
+    const [address = '', bits] = each.split('/');
+    const version = isIP(address);
+    return bits !== undefined && (version === 0 || Number(bits) > (version === 4 ? 32 : 128));
+  });
+  return invalid && `--proxies has "${invalid}", which is not a CIDR like 10.0.0.0/24.`;
+}
+
+function ingressOf({ ingress, route = '', host, proxies }: Invocation['options']): Ingress | undefined {
+  if (proxies === undefined) return undefined;
+  const [namespace = '', name = ''] = route.split('/');
+  return {
+    through: ingress === undefined ? { namespace, name } : { className: ingress },
+    host,
+    proxies: proxies.includes('/') ? { cidrs: proxies.split(',') } : { namespace: proxies },
+  };
 }
 
 /** Only a service's own code knows whether it has a database, so each candidate service is queried. */

@@ -1,4 +1,5 @@
 /** Turns a topology into files for Docker Compose and Kubernetes. See docs/operating/deploy.md. */
 export { renderCompose } from './compose/compose.ts';
 export { renderKubernetes } from './kubernetes/kubernetes.ts';
+export type { Ingress } from './kubernetes/options.ts';
 export { planDeployment, unknownStorage } from './plan.ts';

@@ -29,12 +29,33 @@ afterAll(() => plane.stop());
 
 it('passes server-side validation and the restricted profile, with and without mutual TLS', async () => {
   // The second is a dry run: without a kubelet, a rollout would never finish.
-  for (const flags of [['--tls=holdfast-tls'], []]) {
+  for (const flags of [
+    ['--tls=holdfast-tls'],
+    ['--ingress=nginx', '--proxies=10.0.0.0/24', '--host=a.test'],
+  ]) {
     const out = join(plane.folder, 'manifests');
     await holdfast('render', 'kubernetes', `--out=${out}`, ...flags);
-    const mode = `--dry-run=${flags.length > 0 ? 'none' : 'server'}`;
+    const mode = `--dry-run=${flags.length === 1 ? 'none' : 'server'}`;
     await kubectl('apply', '-k', out, mode, '--server-side', '--validate=strict', '--warnings-as-errors');
   }
+  // The definitions of a PodMonitor and an HTTPRoute are not installed, so only the policies are sent.
+  const policies = join(plane.folder, 'policies');
+  await holdfast(
+    'render',
+    'kubernetes',
+    `--out=${policies}`,
+    '--route=a/b',
+    '--proxies=a',
+    '--prometheus=c',
+  );
+  await kubectl(
+    'apply',
+    '-f',
+    join(policies, 'namespace.yaml'),
+    '--dry-run=server',
+    '--server-side',
+    '--validate=strict',
+  );
   await expect.poll(() => get('serviceaccounts'), patiently).toHaveLength(1);
   await expect(kubectl('run', 'plain', '--image=plain')).rejects.toThrow(
     'violates PodSecurity "restricted',
@@ -161,7 +182,8 @@ function onHostNetwork(
   const { name } = pod.metadata;
   const [container] = pod.spec.containers;
   const fields: Record<string, string> = { 'metadata.name': name, 'status.podIP': address };
-  const env = container.env.map(({ name: variable, value, valueFrom }: Item) => {
+  const required = container.env.filter(({ valueFrom }: Item) => !valueFrom?.secretKeyRef?.optional);
+  const env = required.map(({ name: variable, value, valueFrom }: Item) => {
     const found = fields[valueFrom?.fieldRef?.fieldPath] ?? secrets[valueFrom?.secretKeyRef?.key] ?? value;
     const text = variable === 'HOST' ? address : found?.replace('$(HOLDFAST_INSTANCE)', name);
     return { name: variable, value: text ?? '' };

@@ -1,32 +1,36 @@
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import { defaults } from '../limits.ts';
 import type { Deployment, Workload } from '../plan.ts';
 import { header, yamlText } from '../yaml.ts';
-import { labelsOf, type PodOptions, podTemplate, projectLabel, secretKeysOf } from './pod.ts';
-
-export interface KubernetesOptions {
-  readonly image: string;
-  /** A Secret with `tls.crt`, `tls.key` and `ca.crt`, as cert-manager writes it. It turns on mutual TLS. */
-  readonly tlsSecret?: string | undefined;
-}
+import { isGateway, policiesOf, routeOf } from './network.ts';
+import { certificatesOf, dnsNamesOf, podMonitorOf, tlsSecretOf } from './operators.ts';
+import type { KubernetesOptions } from './options.ts';
+import { labelsOf, metricsTokenKey, type PodOptions, podTemplate, secretKeysOf } from './pod.ts';
 
 export interface Manifests {
   /** The text of each file of the kustomization, by name. */
   readonly files: ReadonlyMap<string, string>;
   /** The keys that the operator has to put into the Secret named after the project. */
   readonly secretKeys: readonly string[];
+  /** The Secrets with certificates that the operator has to provide. */
+  readonly tlsSecrets: readonly string[];
 }
 
-export function renderKubernetes(
-  deployment: Deployment,
-  { image, tlsSecret }: KubernetesOptions,
-): Manifests {
+/** Throws `failed_precondition` if the options do not fit the deployment. */
+export function renderKubernetes(deployment: Deployment, options: KubernetesOptions): Manifests {
   const { name: project, workloads } = deployment;
+  const { image, issuer, prometheusNamespace, ingress } = options;
+  checkOptions(deployment, options);
   const documents = new Map([
-    ['namespace.yaml', namespaceOf(deployment)],
-    ...workloads.map(
-      (each) => [`service-${each.name}.yaml`, objectsOf(each, { project, tlsSecret })] as const,
-    ),
+    ['namespace.yaml', [namespaceOf(project), ...policiesOf(deployment, options)]],
   ]);
+  for (const each of workloads) {
+    const tlsSecret = tlsSecretOf(each, deployment, options);
+    documents.set(`service-${each.name}.yaml`, objectsOf(each, { project, tlsSecret, ingress }));
+  }
+  if (issuer) documents.set('certificates.yaml', certificatesOf(deployment, options));
+  if (prometheusNamespace) documents.set('monitoring.yaml', [podMonitorOf(deployment, options)]);
+  if (ingress) documents.set('ingress.yaml', [routeOf(deployment, ingress)]);
   const [, newName, newTag, digest] = /^(.+?)(?::([\w.-]+))?(?:@(.+))?$/.exec(image) ?? [];
   const kustomization = {
     apiVersion: 'kustomize.config.k8s.io/v1beta1',
@@ -38,35 +42,33 @@ export function renderKubernetes(
   documents.set('kustomization.yaml', [kustomization]);
   const textOf = (objects: readonly object[]): string =>
     header('kubernetes') + objects.map((each) => yamlText(each)).join('---\n');
+  const keys = workloads.flatMap((each) => Object.values(secretKeysOf(each)));
   return {
     files: new Map([...documents].map(([file, objects]) => [file, textOf(objects)])),
-    secretKeys: [...new Set(workloads.flatMap((each) => Object.values(secretKeysOf(each))))].sort(),
+    secretKeys: [...new Set([...keys, ...(prometheusNamespace ? [metricsTokenKey] : [])])].sort(),
+    tlsSecrets: issuer ? [] : [...dnsNamesOf(deployment, options).keys()],
   };
 }
 
-/** The project's pods accept connections from each other only, except on the gateway's port. */
-function namespaceOf({ name, workloads }: Deployment): object[] {
-  const members = { matchLabels: { [projectLabel]: name } };
-  const policy = (policyName: string, podSelector: object, rule: object): object => ({
-    apiVersion: 'networking.k8s.io/v1',
-    kind: 'NetworkPolicy',
-    metadata: { name: policyName },
-    spec: { podSelector, policyTypes: ['Ingress'], ingress: [rule] },
-  });
+function checkOptions({ serviceIdentity, workloads }: Deployment, options: KubernetesOptions): void {
+  if (options.tlsSecret === undefined && (serviceIdentity || options.issuer)) {
+    const what = serviceIdentity ? 'The config has serviceIdentity, which' : '--issuer';
+    throw new HoldfastError('failed_precondition', `${what} needs mutual TLS: add --tls <secret>.`);
+  }
+  if (options.ingress && !workloads.some(isGateway)) {
+    throw new HoldfastError(
+      'failed_precondition',
+      'An ingress leads to the gateway, and the config has none.',
+    );
+  }
+}
+
+function namespaceOf(name: string): object {
   const labels = {
     'pod-security.kubernetes.io/enforce': 'restricted',
     'pod-security.kubernetes.io/warn': 'restricted',
   };
-  return [
-    { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } },
-    // On any port: the gateway's transaction coordinator takes a free one.
-    policy('members', members, { from: [{ podSelector: members }] }),
-    ...workloads
-      .filter(({ spec }) => spec.role === 'gateway')
-      .map((each) =>
-        policy('gateway', { matchLabels: labelsOf(each, name) }, { ports: [{ port: each.port }] }),
-      ),
-  ];
+  return { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } };
 }
 
 function objectsOf(workload: Workload, options: PodOptions): object[] {

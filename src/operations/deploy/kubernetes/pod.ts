@@ -1,17 +1,27 @@
 import { defaults, userId } from '../limits.ts';
 import type { Workload } from '../plan.ts';
+import type { Ingress } from './options.ts';
 
 export interface PodOptions {
   /** The name of the project, which is also that of its Secret and of its image in the kustomization. */
   readonly project: string;
   /** A Secret with `tls.crt`, `tls.key` and `ca.crt`. It turns on mutual TLS. */
   readonly tlsSecret: string | undefined;
+  readonly ingress?: Ingress | undefined;
 }
 
 export const projectLabel = 'app.kubernetes.io/part-of';
+export const nameLabel = 'app.kubernetes.io/name';
+export const metricsTokenKey = 'metrics-token';
+
+/** The keys that the project's Secret may lack, by variable. */
+const optionalKeys = {
+  CLUSTER_KEY_SECONDARY: 'cluster-key-secondary',
+  HOLDFAST_METRICS_TOKEN: metricsTokenKey,
+};
 
 export const labelsOf = ({ name }: Workload, project: string): Record<string, string> => ({
-  'app.kubernetes.io/name': name,
+  [nameLabel]: name,
   [projectLabel]: project,
 });
 
@@ -112,8 +122,8 @@ function containerOf(workload: Workload, options: PodOptions): object {
   };
 }
 
-function variablesOf(workload: Workload, { project, tlsSecret }: PodOptions): object[] {
-  const { name, port, instances, hasPeers } = workload;
+function variablesOf(workload: Workload, { project, tlsSecret, ingress }: PodOptions): object[] {
+  const { name, spec, port, instances, hasPeers } = workload;
   const field = (fieldPath: string): object => ({ fieldRef: { fieldPath } });
   const values = {
     ...workload.env,
@@ -125,6 +135,7 @@ function variablesOf(workload: Workload, { project, tlsSecret }: PodOptions): ob
           HOLDFAST_TLS_CA: '/tls/ca.crt',
         }
       : { HOLDFAST_TRUSTED_NETWORK: 'true' }),
+    ...(ingress && spec.role === 'gateway' && { HOLDFAST_TRUSTED_PEERS: trustedPeersOf(ingress) }),
     ...(hasPeers && {
       HOLDFAST_ADVERTISE_HOST: `$(HOLDFAST_INSTANCE).${name}`,
       HOLDFAST_PEERS: instances.map((_, index) => `${name}-${index}.${name}:${port}`).join(),
@@ -138,5 +149,13 @@ function variablesOf(workload: Workload, { project, tlsSecret }: PodOptions): ob
       name: variable,
       valueFrom: { secretKeyRef: { name: project, key } },
     })),
+    ...Object.entries(optionalKeys).map(([variable, key]) => ({
+      name: variable,
+      valueFrom: { secretKeyRef: { name: project, key, optional: true } },
+    })),
   ];
 }
+
+/** A pod's address is not known in advance, so there the network policy decides who counts as a proxy. */
+const trustedPeersOf = ({ proxies }: Ingress): string =>
+  'cidrs' in proxies ? proxies.cidrs.join() : '0.0.0.0/0,::/0';

@@ -1,0 +1,68 @@
+// Objects for cert-manager and for the Prometheus Operator.
+
+import { must } from '../../../foundation/std/index.ts';
+import { clusterServerName, identityHost } from '../../../foundation/tls/index.ts';
+import { identityOf } from '../../topology/index.ts';
+import type { Deployment, Workload } from '../plan.ts';
+import type { KubernetesOptions } from './options.ts';
+import { metricsTokenKey, nameLabel, projectLabel } from './pod.ts';
+
+/** The Secret with a workload's certificate. Undefined without mutual TLS. */
+export function tlsSecretOf(
+  { name }: Workload,
+  { serviceIdentity }: Deployment,
+  { tlsSecret }: KubernetesOptions,
+): string | undefined {
+  return serviceIdentity ? `${tlsSecret}-${name}` : tlsSecret;
+}
+
+/** The DNS names that the certificate in each Secret must have. */
+export function dnsNamesOf(deployment: Deployment, options: KubernetesOptions): Map<string, string[]> {
+  const names = new Map<string, string[]>();
+  for (const workload of deployment.workloads) {
+    const secret = tlsSecretOf(workload, deployment, options);
+    const own = identityHost(identityOf(workload.spec));
+    if (secret !== undefined)
+      names.set(secret, [clusterServerName, ...(deployment.serviceIdentity ? [own] : [])]);
+  }
+  return names;
+}
+
+export function certificatesOf(deployment: Deployment, options: KubernetesOptions): object[] {
+  return [...dnsNamesOf(deployment, options)].map(([secretName, dnsNames]) => ({
+    apiVersion: 'cert-manager.io/v1',
+    kind: 'Certificate',
+    metadata: { name: secretName },
+    spec: {
+      secretName,
+      dnsNames,
+      usages: ['digital signature', 'server auth', 'client auth'],
+      issuerRef: { name: options.issuer },
+    },
+  }));
+}
+
+/** Prometheus gets the metrics token and the CA, and neither the cluster key nor a certificate. */
+export function podMonitorOf(deployment: Deployment, options: KubernetesOptions): object {
+  const { name, workloads } = deployment;
+  const authority = tlsSecretOf(must(workloads[0], 'a workload'), deployment, options);
+  const endpoint = {
+    port: 'main',
+    path: '/metrics',
+    authorization: { type: 'Bearer', credentials: { name, key: metricsTokenKey } },
+    ...(authority !== undefined && {
+      scheme: 'https',
+      tlsConfig: { ca: { secret: { name: authority, key: 'ca.crt' } }, serverName: clusterServerName },
+    }),
+    // The alerts and the dashboard group by this label.
+    relabelings: [{ sourceLabels: ['__meta_kubernetes_pod_container_name'], targetLabel: 'service' }],
+  };
+  // A `command` service has none of Holdfast's endpoints.
+  const values = workloads.flatMap((each) => (each.spec.program?.command === undefined ? each.name : []));
+  const selector = {
+    matchLabels: { [projectLabel]: name },
+    matchExpressions: [{ key: nameLabel, operator: 'In', values }],
+  };
+  const spec = { selector, podMetricsEndpoints: [endpoint] };
+  return { apiVersion: 'monitoring.coreos.com/v1', kind: 'PodMonitor', metadata: { name }, spec };
+}

@@ -1,0 +1,23 @@
+export interface KubernetesOptions {
+  readonly image: string;
+  /**
+   * A Secret with `tls.crt`, `tls.key` and `ca.crt`, as cert-manager writes it. It turns on mutual TLS. Under
+   * service identity it is the prefix of one Secret for each workload.
+   */
+  readonly tlsSecret?: string | undefined;
+  /** The cert-manager Issuer that fills those Secrets. */
+  readonly issuer?: string | undefined;
+  /** Where Prometheus runs. It adds a PodMonitor, and lets that namespace connect. */
+  readonly prometheusNamespace?: string | undefined;
+  readonly ingress?: Ingress | undefined;
+}
+
+/** How clients reach the gateway from outside the cluster. */
+export interface Ingress {
+  /** The class of an Ingress, or the Gateway that an HTTPRoute attaches to. */
+  readonly through: { readonly className: string } | { readonly namespace: string; readonly name: string };
+  /** Undefined for every host. */
+  readonly host: string | undefined;
+  /** Where the proxies are. Only they are let in, and the gateway takes a client's address from them. */
+  readonly proxies: { readonly namespace: string } | { readonly cidrs: readonly string[] };
+}
