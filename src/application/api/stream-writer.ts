@@ -35,13 +35,13 @@ export async function writeStream(
   // Unlike Promise.race, this adds nothing to a promise that stays pending through many heartbeats.
   const within = (waitMs: number): Promise<IteratorResult<unknown> | typeof silence> => {
     if (next === undefined) {
-      const asked = iterator.next();
+      const pending = iterator.next();
       const ready = (): void => {
         isReady = true;
-        settled?.(asked);
+        settled?.(pending);
       };
-      [next, isReady] = [asked, false];
-      asked.then(ready, ready);
+      [next, isReady] = [pending, false];
+      pending.then(ready, ready);
     }
     if (isReady) return next;
     const { promise, resolve } = Promise.withResolvers<IteratorResult<unknown> | typeof silence>();

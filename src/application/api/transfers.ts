@@ -2,6 +2,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { ReadableStream as NodeStream } from 'node:stream/web';
 import { ignore, must } from '../../foundation/std/index.ts';
+import { settlesWithin } from '../background/index.ts';
 import type { EndpointHeaders, EndpointRequest, ServiceContext } from '../service/index.ts';
 import type { Binding, FileTerms } from './contract.ts';
 import { limits } from './limits.ts';
@@ -61,10 +62,7 @@ export class Transfers {
 
   /** Waits for the generators to end, but not for long: one may ignore its signal. */
   async close(): Promise<void> {
-    const late = Promise.withResolvers<void>();
-    const timer = this.#context.host.clock.setTimer(limits.streamEndMs, late.resolve);
-    await Promise.race([Promise.all(this.#ending), late.promise]);
-    timer.cancel();
+    await settlesWithin(this.#context.host.clock, Promise.all(this.#ending), limits.streamEndMs);
   }
 
   rawBody({ http }: EndpointRequest): Promise<Buffer> {

@@ -32,7 +32,7 @@ interface Waiting {
   readonly request: LeaderRequest;
   readonly context: CallContext | undefined;
   readonly deadlineMs: number;
-  readonly resolve: (answer: CallResponse) => void;
+  readonly resolve: (response: CallResponse) => void;
   readonly reject: (error: HoldfastError) => void;
   timer: Timer | undefined;
   /** Aborts the attempt in flight. */
@@ -138,13 +138,13 @@ export class LeaderClient {
     const headers = { ...this.#headers, ...request.headers };
     const timeoutMs = Math.max(1, deadlineMs - this.#options.host.clock.nowMs());
     const options = { method, path, json, headers, timeoutMs, signal, context, idempotent: true };
-    const answer = await this.#calls.request(replica, options).catch(failureOf);
+    const response = await this.#calls.request(replica, options).catch(failureOf);
     if (signal.aborted) return;
     waiting.sending = undefined;
-    if (answer instanceof HoldfastError) this.#failed(waiting, replica, answer);
-    else if (answer.status === 507) this.#diskFull(waiting, replica);
-    else if (answer.status !== 421) this.#settle(waiting, () => waiting.resolve(answer));
-    else this.#misdirected(waiting, replica, answer.json() as Misdirected);
+    if (response instanceof HoldfastError) this.#failed(waiting, replica, response);
+    else if (response.status === 507) this.#diskFull(waiting, replica);
+    else if (response.status !== 421) this.#settle(waiting, () => waiting.resolve(response));
+    else this.#misdirected(waiting, replica, response.json() as Misdirected);
   }
 
   #misdirected(

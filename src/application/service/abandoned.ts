@@ -37,11 +37,11 @@ export class AbandonedHandlers {
     this.#timers.add(timer);
     response[handling]?.then(done, done);
     const end = response.end as (...args: unknown[]) => ServerResponse;
-    const answered = (...args: unknown[]): ServerResponse => {
+    const respond = (...args: unknown[]): ServerResponse => {
       done();
       return end.apply(response, args);
     };
-    response.end = answered as typeof response.end;
+    response.end = respond as typeof response.end;
   }
 
   /** Cancels all pending callbacks. */

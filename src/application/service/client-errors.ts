@@ -72,10 +72,10 @@ export class ClientErrors {
   }
 
   /** Writes a complete raw response, then closes. */
-  refuse(socket: Socket, answer: ErrorResponse): void {
-    const body = JSON.stringify(this.#options.errorBody(answer));
+  refuse(socket: Socket, response: ErrorResponse): void {
+    const body = JSON.stringify(this.#options.errorBody(response));
     const head = [
-      `HTTP/1.1 ${answer.status} ${process.getBuiltinModule('node:http').STATUS_CODES[answer.status] ?? ''}`,
+      `HTTP/1.1 ${response.status} ${process.getBuiltinModule('node:http').STATUS_CODES[response.status] ?? ''}`,
       'content-type: application/json; charset=utf-8',
       `content-length: ${Buffer.byteLength(body)}`,
       'connection: close',

@@ -57,10 +57,10 @@ export function countedResponses(
       needsAddressee(status) || (status === 421 && isMisdirected?.(this.req.headers) === true);
     const addressee = repeats ? this.req.headers[addresseeHeader] : undefined;
     if (addressee !== undefined) this.setHeader(addresseeHeader, addressee);
-    const answer = writeHead.call(this, status, reason, headers);
+    const response = writeHead.call(this, status, reason, headers);
     // An event stream lasts as long as the client listens, so its latency ends at the headers.
     if (isEventStream(this, typeof reason === 'object' ? reason : headers)) noteSent(this, clock.nowMs());
-    return answer;
+    return response;
   };
   Response.prototype.writeHead = override as typeof Response.prototype.writeHead;
   const end = ServerResponse.prototype.end as End;

@@ -96,14 +96,14 @@ export class DirectRoutes {
       const addressee = needsAddressee(status) ? headers[addresseeHeader] : undefined;
       const lines = addressee === undefined ? own : `${own}${addresseeHeader}: ${addressee}\r\n`;
       const endedAtMs = host.clock.nowMs();
-      const isHeard = socket.writable;
-      if (isHeard) writeBatched(socket, this.#textOf(status, lines, body, port.isDraining()), 'utf8');
+      const isOpen = socket.writable;
+      if (isOpen) writeBatched(socket, this.#textOf(status, lines, body, port.isDraining()), 'utf8');
       requests?.ended({
         context,
         method,
         route: route.path,
         target,
-        status: isHeard ? status : 0,
+        status: isOpen ? status : 0,
         startedAtMs,
         endedAtMs,
       });

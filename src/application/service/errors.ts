@@ -66,10 +66,10 @@ export function toErrorResponse(error: unknown): ErrorResponse {
 }
 
 /** Returns the headers of an error response. */
-export function errorHeaders(answer: ErrorResponse): Record<string, string> {
+export function errorHeaders(response: ErrorResponse): Record<string, string> {
   const headers: Record<string, string> = {};
-  if (answer.retryAfterS !== undefined) headers['retry-after'] = String(answer.retryAfterS);
-  if (answer.allow !== undefined) headers.allow = answer.allow;
+  if (response.retryAfterS !== undefined) headers['retry-after'] = String(response.retryAfterS);
+  if (response.allow !== undefined) headers.allow = response.allow;
   return headers;
 }
 

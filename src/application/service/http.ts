@@ -108,15 +108,16 @@ class ErrorResponder {
     this.#options = options;
   }
 
-  send(reply: FastifyReply, answer: ErrorResponse): void {
+  send(reply: FastifyReply, response: ErrorResponse): void {
     const errorBody = wantsEnvelope(reply.request.headers) ? defaultErrorBody : this.#options.errorBody;
-    const body = JSON.stringify(errorBody(answer));
-    reply.code(answer.status).headers(errorHeaders(answer));
+    const body = JSON.stringify(errorBody(response));
+    reply.code(response.status).headers(errorHeaders(response));
     reply.type('application/json; charset=utf-8').send(body);
   }
 
   onError(error: unknown, request: FastifyRequest, reply: FastifyReply): void {
-    const answer = error instanceof Error ? this.#toErrorResponse(error, request) : toErrorResponse(error);
+    const response =
+      error instanceof Error ? this.#toErrorResponse(error, request) : toErrorResponse(error);
     // Fastify closes the connection after any invalid body, but it is reusable if the body was fully read.
     if (request.raw.complete) reply.removeHeader('connection');
     else this.#closeGentlyAfter(request);
@@ -124,10 +125,10 @@ class ErrorResponder {
     if (context !== undefined) context.thrown = error;
     if (error instanceof AssertionFailure) {
       this.#crashAfter(error, reply);
-    } else if (answer.status >= 500 && !isDueToDisconnect(error, request)) {
+    } else if (response.status >= 500 && !isDueToDisconnect(error, request)) {
       this.#options.log.error({ endpoint: endpointOf(request), status: 'error', error });
     }
-    this.send(reply, answer);
+    this.send(reply, response);
   }
 
   #toErrorResponse(error: Error, request: FastifyRequest): ErrorResponse {

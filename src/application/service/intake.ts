@@ -46,7 +46,7 @@ export class Intake {
   readonly #onAdmittedClose: (this: ServerResponse) => void;
   /** Fastify's own handler, known once the app is made. */
   #handle: Handler | undefined;
-  #underWay = 0;
+  #inFlight = 0;
   #idle: (() => void)[] = [];
 
   constructor(options: IntakeOptions) {
@@ -67,7 +67,7 @@ export class Intake {
 
   /** HTTP requests being handled, also those whose caller has left. */
   get underWay(): number {
-    return this.#underWay;
+    return this.#inFlight;
   }
 
   handleWith(handle: Handler): void {
@@ -76,7 +76,7 @@ export class Intake {
 
   /** Calls `done` when no request is in flight. */
   whenIdle(done: () => void): void {
-    if (this.#underWay === 0) done();
+    if (this.#inFlight === 0) done();
     else this.#idle.push(done);
   }
 
@@ -86,7 +86,7 @@ export class Intake {
   }
 
   readonly onRequest = (request: IncomingMessage, response: ServerResponse): void => {
-    this.#underWay += 1;
+    this.#inFlight += 1;
     this.#options.clientErrors.noteRequest(request.socket);
     const refused = this.#refuse(request);
     const isExempt = refused !== undefined || isAlwaysAnswered(request.url as string);
@@ -100,7 +100,7 @@ export class Intake {
       return;
     }
     if (refused === undefined) this.#options.requests?.shed();
-    this.#answer(response, refused ?? this.#tooBusy());
+    this.#respond(response, refused ?? this.#tooBusy());
   };
 
   /** Whether a request names another service, which had this address before. */
@@ -112,7 +112,7 @@ export class Intake {
   /** Admits a request that comes over a link, unless the service is full or paused. Pair it with `leave`. */
   tryEnter(): boolean {
     if (this.#pause.isShut || !this.admission.tryEnter()) return false;
-    this.#underWay += 1;
+    this.#inFlight += 1;
     return true;
   }
 
@@ -204,7 +204,7 @@ export class Intake {
     return { ...refusal(503, tooBusy), retryAfterS: this.#options.limits.retryAfterS };
   }
 
-  #answer(response: ServerResponse, error: ErrorResponse): void {
+  #respond(response: ServerResponse, error: ErrorResponse): void {
     this.#options.requests?.refused(response.req.method as string, error.status);
     const body = Buffer.from(JSON.stringify(this.#options.errorBody(error)));
     response.writeHead(error.status, {
@@ -221,8 +221,8 @@ export class Intake {
   }
 
   readonly #onEnd = (): void => {
-    this.#underWay -= 1;
-    if (this.#underWay > 0 || this.#idle.length === 0) return;
+    this.#inFlight -= 1;
+    if (this.#inFlight > 0 || this.#idle.length === 0) return;
     for (const done of this.#idle.splice(0)) done();
   };
 }

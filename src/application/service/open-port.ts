@@ -24,8 +24,8 @@ export async function openPort(
 export async function checkPort(host: string, port: number, withinMs: number): Promise<void> {
   const isTaken = await new Promise<boolean>((resolve) => {
     const socket = connect({ host, port, timeout: withinMs });
-    const settle = (isAnswered: boolean): void => {
-      resolve(isAnswered);
+    const settle = (hasResponse: boolean): void => {
+      resolve(hasResponse);
       socket.destroy();
     };
     // Without a listener, a socket can connect to itself.

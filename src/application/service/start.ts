@@ -136,7 +136,7 @@ class Service implements RunningService {
   }
 
   /** The requested port; 0 picks a free one. */
-  get #askedPort(): number {
+  get #requestedPort(): number {
     return this.#env.port ?? this.#options.port ?? 0;
   }
 
@@ -193,7 +193,7 @@ class Service implements RunningService {
 
   /** Detects a port in use before the service opens its storage and contacts its peers. */
   async #checkPort(): Promise<void> {
-    const port = this.#askedPort;
+    const port = this.#requestedPort;
     if (port !== 0 && this.#options.sharesPort !== 'further')
       await checkPort(this.host, port, this.#limits.portCheckMs);
   }
@@ -300,7 +300,7 @@ class Service implements RunningService {
   async #listen(): Promise<void> {
     const { server } = this.#listener as PortListener;
     const reusePort = this.#options.sharesPort !== undefined;
-    this.#port = await openPort(server, { host: this.host, port: this.#askedPort, reusePort });
+    this.#port = await openPort(server, { host: this.host, port: this.#requestedPort, reusePort });
     if (this.#env.variables.HOLDFAST_ALSO_LOOPBACK === 'true') {
       await openPort(must(this.#listener, 'a listener').secondServer(), {
         host: '127.0.0.1',

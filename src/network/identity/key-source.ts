@@ -47,9 +47,9 @@ export class KeySource {
     return this.#find(header, token);
   };
 
-  async #has(...asked: Parameters<JWTVerifyGetKey>): Promise<boolean> {
+  async #has(...args: Parameters<JWTVerifyGetKey>): Promise<boolean> {
     try {
-      return (await this.#find?.(...asked)) !== undefined;
+      return (await this.#find?.(...args)) !== undefined;
     } catch {
       return false;
     }
@@ -67,13 +67,13 @@ export class KeySource {
   }
 
   #refresh(): Promise<void> {
-    this.#fetching ??= this.#ask().finally(() => {
+    this.#fetching ??= this.#fetchKeys().finally(() => {
       this.#fetching = undefined;
     });
     return this.#fetching;
   }
 
-  async #ask(): Promise<void> {
+  async #fetchKeys(): Promise<void> {
     this.#askedAtMs = this.#clock.nowMs();
     try {
       this.#find = keySetOf(await this.#fetch());

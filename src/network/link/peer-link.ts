@@ -143,7 +143,7 @@ export class PeerLink implements Link {
       peer,
       onBroken: (reason) => this.#fall(reason),
       onSilent: () => this.#silent(),
-      onHeard: (silentMs) => this.#heard(silentMs),
+      onHeard: (silentMs) => this.#onReceived(silentMs),
     });
     channel.admit(session);
     const { streamWindowBytes: _, ...introduction } = peer;
@@ -231,7 +231,7 @@ export class PeerLink implements Link {
     this.#options.listener.silent?.(this);
   }
 
-  #heard(silentMs: number): void {
+  #onReceived(silentMs: number): void {
     this.#options.observe({ type: 'heard', address: this.address, silentMs });
     this.#options.listener.heard?.(this, silentMs);
   }

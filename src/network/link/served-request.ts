@@ -2,9 +2,9 @@ import type { Reply } from './link.ts';
 
 /** A request from the peer that awaits its response. */
 export class ServedRequest implements Reply {
-  #settle: ((answer: Uint8Array | string) => void) | undefined;
+  #settle: ((response: Uint8Array | string) => void) | undefined;
 
-  constructor(settle: (answer: Uint8Array | string) => void) {
+  constructor(settle: (response: Uint8Array | string) => void) {
     this.#settle = settle;
   }
 
@@ -16,9 +16,9 @@ export class ServedRequest implements Reply {
     this.#finish(reason);
   }
 
-  #finish(answer: Uint8Array | string): void {
+  #finish(response: Uint8Array | string): void {
     const settle = this.#settle;
     this.#settle = undefined;
-    settle?.(answer);
+    settle?.(response);
   }
 }

@@ -193,9 +193,9 @@ export class Session implements ChannelUser {
       this.#traceparent = undefined;
       listener.message(link, kind, payload, traceparent);
     } else if (type === frameType.request) this.#serve(kind, id, payload);
-    else if (type === frameType.answer) this.#answered(id, { kind: 'answered', payload });
+    else if (type === frameType.answer) this.#onResponse(id, { kind: 'answered', payload });
     else if (type === frameType.rejection) {
-      this.#answered(id, { kind: 'refused', reason: decodeReason(payload) });
+      this.#onResponse(id, { kind: 'refused', reason: decodeReason(payload) });
     } else if (type >= frameType.streamOpen && type <= frameType.credit) {
       const problem = this.#streams.frame(type, kind, id, payload);
       if (problem !== undefined) this.#break({ kind: 'garbage', message: `The peer ${problem}.` });
@@ -232,7 +232,7 @@ export class Session implements ChannelUser {
     else {
       const { length } = payload;
       this.#countServed(1, length);
-      const reply = new ServedRequest((answer) => this.#answer(id, length, answer));
+      const reply = new ServedRequest((response) => this.#respond(id, length, response));
       listener.request(link, kind, payload, reply);
     }
   }
@@ -243,11 +243,11 @@ export class Session implements ChannelUser {
     this.#channel.hold(this.#servedBytes > this.#options.limits.requestsServedBytesMax);
   }
 
-  #answer(id: number, requestBytes: number, answer: Uint8Array | string): void {
+  #respond(id: number, requestBytes: number, response: Uint8Array | string): void {
     if (this.#over) return;
     this.#countServed(-1, -requestBytes);
-    if (typeof answer === 'string') this.#reject(id, answer);
-    else this.#put(frameType.answer, 0, id, answer);
+    if (typeof response === 'string') this.#reject(id, response);
+    else this.#put(frameType.answer, 0, id, response);
     this.#channel.countFrame();
   }
 
@@ -256,7 +256,7 @@ export class Session implements ChannelUser {
   }
 
   /** A response to a request that is no longer pending is ignored. */
-  #answered(id: number, outcome: RequestOutcome): void {
+  #onResponse(id: number, outcome: RequestOutcome): void {
     const pending = this.#requests.take(id);
     pending?.done.timer?.cancel();
     pending?.done.done(outcome);

@@ -14,7 +14,7 @@ export class MessageTraces {
   #present: string | undefined;
   #isSent = false;
   /** By sender address: the function that ends the span of its latest message. */
-  readonly #unanswered = new Map<string, () => void>();
+  readonly #pending = new Map<string, () => void>();
 
   /** `name` is the span name. Without `handle`, incoming messages get no spans. */
   constructor(name: string, handle: HandleTraced | undefined) {
@@ -51,7 +51,7 @@ export class MessageTraces {
     this.answered(from);
     this.#handle({ name: this.#name, traceparent }, () => {
       const { promise, resolve } = Promise.withResolvers<void>();
-      this.#unanswered.set(from, resolve);
+      this.#pending.set(from, resolve);
       take();
       return promise;
     });
@@ -59,7 +59,7 @@ export class MessageTraces {
 
   /** Ends the span for a peer that got its response or is gone. */
   answered(to: string): void {
-    this.#unanswered.get(to)?.();
-    this.#unanswered.delete(to);
+    this.#pending.get(to)?.();
+    this.#pending.delete(to);
   }
 }

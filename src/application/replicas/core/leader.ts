@@ -31,7 +31,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   /** The number of requests in flight at the leader. */
   #atLeader = 0;
   /** Replicas with a check in flight. */
-  readonly #asked = new Set<string>();
+  readonly #queried = new Set<string>();
   #haste = 0;
 
   constructor({ checkMs }: LeaderOptions) {
@@ -55,7 +55,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
       case 'turned-away':
         return this.#turnedAway(event.request, event.replica, event.hint);
       case 'checked':
-        return this.#asked.delete(event.replica) ? this.#checked(event.replica, event.result) : [];
+        return this.#queried.delete(event.replica) ? this.#checked(event.replica, event.result) : [];
       case 'woken':
         this.#haste = 0;
         return [...this.#checkAll(), this.#wake()];
@@ -67,7 +67,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   #know(replicas: readonly string[]): Effects<Token> {
     const isFirst = this.#replicas.length === 0;
     this.#replicas = replicas;
-    for (const replica of this.#asked) if (!replicas.includes(replica)) this.#asked.delete(replica);
+    for (const replica of this.#queried) if (!replicas.includes(replica)) this.#queried.delete(replica);
     const [preferred] = replicas;
     if (preferred === undefined) return this.#leader === undefined ? [] : this.#lose();
     if (this.#leader !== undefined) return replicas.includes(this.#leader) ? [] : this.#lose();
@@ -141,9 +141,9 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   }
 
   #checkAll(): Effects<Token> {
-    const asked = this.#replicas.filter((replica) => !this.#asked.has(replica));
-    for (const replica of asked) this.#asked.add(replica);
-    return asked.map((replica) => ({ type: 'check', replica }));
+    const queried = this.#replicas.filter((replica) => !this.#queried.has(replica));
+    for (const replica of queried) this.#queried.add(replica);
+    return queried.map((replica) => ({ type: 'check', replica }));
   }
 
   #wake(): LeaderEffect<Token> {

@@ -79,8 +79,8 @@ export function watchUpstreams(meter: Meter, calls: Calls, clock: Clock): void {
     description: string,
     read: (of: UpstreamState) => number,
   ) =>
-    meter.gauge({ name: `holdfast.call.${name}`, unit, description }, ['holdfast.upstream'], (tell) => {
-      for (const upstream of upstreams()) tell(read(upstream), upstream.service);
+    meter.gauge({ name: `holdfast.call.${name}`, unit, description }, ['holdfast.upstream'], (report) => {
+      for (const upstream of upstreams()) report(read(upstream), upstream.service);
     });
   type InstanceState = UpstreamState['instances'][number];
   const ofInstance = (
@@ -92,9 +92,9 @@ export function watchUpstreams(meter: Meter, calls: Calls, clock: Clock): void {
     meter.gauge(
       { name: `holdfast.instance.${name}`, unit, description },
       ['holdfast.upstream', 'holdfast.instance'],
-      (tell) => {
+      (report) => {
         for (const { service, instances } of upstreams()) {
-          for (const instance of instances) tell(read(instance), service, instance.id);
+          for (const instance of instances) report(read(instance), service, instance.id);
         }
       },
     );

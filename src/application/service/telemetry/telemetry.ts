@@ -115,7 +115,7 @@ export class ServiceTelemetry {
     this.#runtime = watchRuntime(meter);
     watchUpstreams(meter, calls, this.#options.host.clock);
     const gauge = (name: string, description: string, read: () => number): void =>
-      meter.gauge({ name, unit: '{request}', description }, [], (tell) => tell(read()));
+      meter.gauge({ name, unit: '{request}', description }, [], (report) => report(read()));
     gauge('http.server.active_requests', 'Requests and gRPC calls that are being handled.', underWay);
     gauge(
       'holdfast.server.active_requests.max',

@@ -66,7 +66,7 @@ export class Scheduler {
     );
     this.#countFinished = (name, outcome) => finished.of(name, outcome).add(1);
     const gauge = (name: string, description: string, read: () => number): void =>
-      meter.gauge({ name, unit: '{transaction}', description }, [], (tell) => tell(read()));
+      meter.gauge({ name, unit: '{transaction}', description }, [], (report) => report(read()));
     gauge('holdfast.transactions.stuck', 'Stuck transactions in the log.', () => this.#stuckCount);
     gauge(
       'holdfast.transactions.active',

@@ -74,7 +74,7 @@ function serve(context: ServiceContext, locks: Locks, actions: Record<string, Ac
   meter.gauge(
     { name: 'holdfast.transactions.lock.age', unit: 's', description: 'Age of the oldest key lock.' },
     [],
-    (tell) => tell(lockAgeMs / 1_000),
+    (report) => report(lockAgeMs / 1_000),
   );
   const coordinators = { names: context.allowed?.actions, option: 'allow.actions' };
   const step = (request: EndpointRequest): Promise<unknown> => {

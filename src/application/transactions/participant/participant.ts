@@ -145,7 +145,7 @@ export class Participant {
       throw new HoldfastError('not_found', `The transaction ${id} holds no locks here.`);
     for (const { step } of held) {
       const record = await this.#find(this.#plain, id, step);
-      const decisions = record && (await this.#ask([record]).catch(() => undefined));
+      const decisions = record && (await this.#query([record]).catch(() => undefined));
       const known = record?.state === 'committed' ? 'commit' : decisions && (decisions[id] ?? 'abort');
       if (known !== undefined && known !== outcome) {
         throw new HoldfastError(
@@ -197,11 +197,11 @@ export class Participant {
     const groups = Map.groupBy(records, ({ coordinator, log }) => `${coordinator} ${log}`);
     const results = await Promise.allSettled(
       [...groups.values()].map(async (group) => {
-        const asked = this.#ask(group);
-        const left = await work(group, await asked.catch(() => undefined));
+        const inquired = this.#query(group);
+        const left = await work(group, await inquired.catch(() => undefined));
         const later = this.#plain.updateTable(this.#table).set({ due: this.#dueMs(comparison === '=') });
         if (left.length > 0) await later.where(unchanged(left)).execute();
-        await asked;
+        await inquired;
       }),
     );
     for (const result of results) if (result.status === 'rejected') throw result.reason;
@@ -209,7 +209,7 @@ export class Participant {
   }
 
   /** The records must all belong to one coordinator log. */
-  #ask(records: readonly Participation[]): Promise<InquiryResponse> {
+  #query(records: readonly Participation[]): Promise<InquiryResponse> {
     const { coordinator, log } = records[0] as Participation;
     const json = { log, ids: records.map(({ id }) => id) };
     return post(this.#context, coordinator, { path: paths.inquiry, json, timeoutMs: limits.inquiryMs });
