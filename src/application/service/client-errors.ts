@@ -74,8 +74,9 @@ export class ClientErrors {
   /** Writes a complete raw response, then closes. */
   refuse(socket: Socket, response: ErrorResponse): void {
     const body = JSON.stringify(this.#options.errorBody(response));
+    const { STATUS_CODES } = process.getBuiltinModule('node:http');
     const head = [
-      `HTTP/1.1 ${response.status} ${process.getBuiltinModule('node:http').STATUS_CODES[response.status] ?? ''}`,
+      `HTTP/1.1 ${response.status} ${STATUS_CODES[response.status] ?? ''}`,
       'content-type: application/json; charset=utf-8',
       `content-length: ${Buffer.byteLength(body)}`,
       'connection: close',
