@@ -62,7 +62,7 @@ function create({ query: { name = '' }, body }: ApiRequest): object {
     if (source !== Source) {
       fs.mkdirSync(source, { recursive: true });
       if (from.owned.includes(Target) && fs.readdirSync(source).length === 0)
-        fs.chownSync(source, from.uid, from.uid);
+        fs.chownSync(source, from.account.uid, from.account.uid);
     }
     return { source: join(source, VolumeOptions?.Subpath ?? ''), target: Target, isWritable: !ReadOnly };
   });

@@ -4,8 +4,8 @@ import { delimiter, dirname, join } from 'node:path';
 
 /** A stand-in for an image: this machine's `/usr`, with the settings of the real image. */
 export interface Image {
-  /** The owner of `owned`, and the user of a container that names one. */
-  readonly uid: number;
+  /** Its one user besides root, who owns `owned`. */
+  readonly account: { readonly name: string; readonly uid: number };
   readonly user: string;
   readonly env: readonly string[];
   readonly workingDir: string;
@@ -39,7 +39,13 @@ function engineImage(program: string, volume: string): Image {
   if (bin === undefined) throw new Error(`${program} is not in PATH.`);
   const prefix = dirname(fs.realpathSync(bin));
   return {
-    ...{ uid: 999, user: '0', workingDir: '/', volume, owned: [volume] },
+    ...{
+      account: { name: program.replace('-server', ''), uid: 999 },
+      user: '0',
+      workingDir: '/',
+      volume,
+      owned: [volume],
+    },
     env: [`PATH=${bin}:${systemPath}`, 'LANG=C.UTF-8'],
     mounts: prefix.startsWith('/usr') ? [] : [{ source: prefix, target: prefix }],
   };
@@ -59,7 +65,7 @@ function projectImage(project: string): Image {
     fs.symlinkSync('/app/src/cli/bin.mjs', join(bin, 'holdfast'));
   }
   return {
-    ...{ uid: 1000, user: '1000', workingDir: '/app', volume: '/data' },
+    ...{ account: { name: 'node', uid: 1000 }, user: '1000', workingDir: '/app', volume: '/data' },
     owned: words(/chown 1000:1000 ([^&\n]*[^&\s])/g),
     env: words(/^ENV (.*)/gm).map((each) => each.replace('$PATH', `/app/bin:${systemPath}`)),
     mounts: [

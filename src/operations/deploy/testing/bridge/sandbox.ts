@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
-import type { Mount } from './images.ts';
+import type { Image, Mount } from './images.ts';
 import { gateway } from './network.ts';
 
 export interface SandboxSpec {
@@ -12,6 +12,7 @@ export interface SandboxSpec {
   readonly root: string;
   readonly mounts: readonly Mount[];
   readonly tmpfs: readonly string[];
+  readonly account: Image['account'];
   readonly uid: number;
   /** The capabilities that root keeps, or undefined for all. */
   readonly capabilities: readonly string[] | undefined;
@@ -106,7 +107,7 @@ export class Sandbox {
   }
 }
 
-function rootScript({ root, hostname, mounts, tmpfs }: SandboxSpec): string {
+function rootScript({ root, hostname, account, mounts, tmpfs }: SandboxSpec): string {
   const bind = ({ source, target, isWritable }: Mount): string => {
     const to = quote(`.${target}`);
     const make = fs.statSync(source).isDirectory() ? `mkdir -p ${to}` : `install -D /dev/null ${to}`;
@@ -119,7 +120,7 @@ function rootScript({ root, hostname, mounts, tmpfs }: SandboxSpec): string {
     mkdir etc proc dev tmp
     cp -P /bin /sbin /lib* .
     ln -s /proc/self/fd dev/fd
-    printf '%s:x:%s:%s::/:/bin/sh\\n' root 0 0 engine 999 999 node 1000 1000 > etc/passwd
+    printf '%s:x:%s:%s::/:/bin/sh\\n' root 0 0 ${account.name} ${account.uid} ${account.uid} > etc/passwd
     echo '127.0.0.1 localhost' > etc/hosts
     echo 'hosts: files dns' > etc/nsswitch.conf
     printf 'nameserver ${gateway}\\noptions ndots:0\\n' > etc/resolv.conf
