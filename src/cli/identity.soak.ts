@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { systemConfigText, TestFolder } from './testing/harness.ts';
 
-it('the example systems pass drills under service identity, and refuse none of their own requests', async () => {
+it('the example systems pass drills under service identity, and refuse no request', async () => {
   const rest = 'serviceIdentity: true, collector: { port: 0 }, console: { port: 0 },';
   const folder = new TestFolder(systemConfigText(['echo', 'kvs', 'toystore', 'barbershop'], rest));
   onTestFinished(() => folder.close(), 60_000);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { reservedSystems } from '../operations/topology/index.ts';
-import { builtins } from './builtins.ts';
+import { builtins } from './builtins/index.ts';
 import { configText, TestFolder, twoServices, waitMs } from './testing/harness.ts';
 
 let folder: TestFolder;

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { builtins } from './builtins.ts';
+import { builtins } from './builtins/index.ts';
 import { EnvFileError } from './env-file.ts';
 import { exitCodes } from './invocation.ts';
 import { limits } from './limits.ts';

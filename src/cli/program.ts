@@ -1,6 +1,6 @@
 import { Command, Help, Option } from 'commander';
 import { HoldfastError } from '../foundation/std/index.ts';
-import { type Builtin, builtins } from './builtins.ts';
+import { type Builtin, builtins } from './builtins/index.ts';
 import { loadEnvFile } from './env-file.ts';
 import { exitCodes, type Invocation } from './invocation.ts';
 import type { LoadedSystems } from './systems.ts';

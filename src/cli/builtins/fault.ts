@@ -1,0 +1,90 @@
+import type { Action } from '../../operations/control/index.ts';
+import type { Builtin } from './builtin.ts';
+
+const testing = 'Put it to the test:';
+const acting = 'Act on services or instances (echo-a is all of its instances, echo-a-1 is one):';
+
+const action = (name: Action, summary: string, examples: Builtin['examples']): Builtin => ({
+  name,
+  args: '<name...>',
+  summary,
+  group: acting,
+  examples,
+  load: async () => (await import('../commands/act.ts')).actCommand(name),
+});
+
+/** The commands that inject faults and act on instances. */
+export const faultCommands: readonly Builtin[] = [
+  {
+    name: 'simulate',
+    args: '[scenario]',
+    summary: 'run a scenario on virtual time, with faults chosen by seeds',
+    group: testing,
+    yieldsToSystem: true,
+    options: [
+      ['--seeds <count>', 'how many seeds; 100 by default'],
+      ['--seed <number>', 'the first seed; without --seeds, the only one'],
+      ['--postgres [url]', 'run the statements on this PostgreSQL server, or that of DATABASE_URL'],
+      ['--generated', 'generate calls from the contracts, even if there is a scenario'],
+      ['--break <bug>', "turn on one of a system's deliberate bugs"],
+      ['--workers <count>', 'processes; one for each core by default'],
+      ['--json', 'for programs: the summary'],
+    ],
+    examples: [
+      ['npx holdfast simulate', "the config's scenario, or calls generated from its contracts"],
+      ['npx holdfast simulate refunds.ts --seeds 1000', 'the scenario in this file'],
+      ['npx holdfast simulate --seed 17', 'replay a failure'],
+    ],
+    load: async () => (await import('../commands/simulate.ts')).run,
+  },
+  {
+    name: 'drill',
+    args: '[drill] [system]',
+    summary: 'inject faults under load, and check what was lost',
+    group: testing,
+    options: [
+      ['--cut <names>', 'partition: what is cut off from the rest of its system, with commas between'],
+      ['--scenario <file>', "run this scenario in place of the config's clients"],
+      ['--compose', 'on the running Compose stack, not under up'],
+      ['--json', 'for programs: what happens, one JSON object a line'],
+    ],
+    examples: [
+      ['npx holdfast drill', 'which drills there are, and for which systems'],
+      ['npx holdfast drill kill toystore', 'one of them'],
+      ['npx holdfast drill all', 'all of them, on every system that runs'],
+      ['npx holdfast drill stop', 'ends the one that runs, from any terminal, and heals everything'],
+    ],
+    load: async () => (await import('../commands/drill.ts')).run,
+  },
+  action('stop', 'drain and stop (SIGTERM)', [['npx holdfast stop echo-a-1', 'one instance']]),
+  action('start', 'start what was stopped', [
+    ['npx holdfast start echo-a-1', 'and wait until it is ready'],
+  ]),
+  action('restart', 'stop and start, one after the other', [
+    ['npx holdfast restart echo-a', 'all instances of echo-a, while the others serve'],
+  ]),
+  action('kill', 'kill -9; it is started again', [
+    ['npx holdfast kill echo-a-1', 'the next call goes to another instance, or waits for this one'],
+  ]),
+  action('pause', 'freeze it, with its connections open (SIGSTOP)', [
+    ['npx holdfast pause echo-a', 'callers run into their deadlines'],
+  ]),
+  action('resume', 'continue a paused one (SIGCONT)', [
+    ['npx holdfast resume echo-a', 'after holdfast pause echo-a'],
+  ]),
+  action('eject', 'take it out of load balancing; it keeps running', [
+    ['npx holdfast eject echo-a-1', 'the other instances of echo-a get its calls'],
+  ]),
+  {
+    ...action('restore', 'put an ejected one back; with a file, restore a backup', [
+      ['npx holdfast restore echo-a-1', 'after holdfast eject echo-a-1; a restart does it too'],
+      ['npx holdfast restore ../shop.tgz', 'an archive of holdfast backup; its path has a dot or a slash'],
+    ]),
+    options: [
+      ['--compose', 'a backup: into the Compose stack, not the data folder of up'],
+      ['--yes', 'a backup: replace existing data without asking'],
+      ['--name <project>', 'a backup: accept one of this other project'],
+    ],
+    load: async () => (await import('../commands/restore.ts')).run,
+  },
+];
