@@ -659,9 +659,12 @@ services:
       - -euc
       - |
         export PGPASSWORD=$$(cat /secrets/postgres-password)
-        sql() { psql -q -v ON_ERROR_STOP=1 -v name=$$name -v role=app_$$name -d "$${PRIMARY/postgres\?/$$1?}"; }
+        sql() {
+          psql -q -v ON_ERROR_STOP=1 -v name=$$name -v role=app_$$name -d "$${PRIMARY/postgres\?/$$1?}"
+        }
         names="authen chat booking gateway"
-        earlier=$$(psql -Atd "$$PRIMARY" -c "SELECT datname FROM pg_database WHERE datdba = to_regrole('app')")
+        earlier=$$(psql -Atd "$$PRIMARY" \
+          -c "SELECT datname FROM pg_database WHERE datdba = to_regrole('app')")
         for name in $$earlier $$names; do sql postgres <<'SQL'
         SET client_min_messages = warning;
         SELECT format('CREATE ROLE %I IN ROLE pg_read_all_stats', :'role')
