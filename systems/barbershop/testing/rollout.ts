@@ -1,6 +1,5 @@
-import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -9,9 +8,9 @@ import { freePort, ServiceProcess, type ServiceResponse } from 'holdfast/service
 import { keyHeader, must } from 'holdfast/std';
 import type { ProcessSpec } from 'holdfast/topology';
 import { expect } from 'vitest';
+import { checkOut, current } from './release.ts';
 
 const released = '3a11edb';
-const current = path.resolve(import.meta.dirname, '../../..');
 const counts = { authen: 2, chat: 3, booking: 2, analytics: 1 };
 
 /** A barbershop whose instances are replaced one by one, each on its port and with its data. */
@@ -25,7 +24,7 @@ export class Rollout {
   async start(): Promise<void> {
     for (const [name, count] of Object.entries({ ...counts, registry: 1, gateway: 1, collector: 1 }))
       this.#ports.set(name, await Promise.all(Array.from({ length: count }, () => freePort())));
-    const processes = this.#processesOf(process.env.RELEASED_CHECKOUT || this.#checkOut());
+    const processes = this.#processesOf(process.env.RELEASED_CHECKOUT || checkOut(released, this.#folder));
     for (const [instance, next] of processes) await this.#replace(instance, next);
   }
 
@@ -100,14 +99,5 @@ export class Rollout {
         }),
       ]),
     );
-  }
-
-  #checkOut(): string {
-    const cwd = path.join(this.#folder, 'released');
-    mkdirSync(cwd);
-    execFileSync('git', ['archive', '--output', `${cwd}.tar`, released], { cwd: current });
-    execFileSync('tar', ['-xf', `${cwd}.tar`], { cwd });
-    execFileSync('npm', ['ci', '--no-audit', '--no-fund'], { cwd });
-    return cwd;
   }
 }
