@@ -1,0 +1,34 @@
+// The shortest way of a new user. package.soak.ts tries the other package managers, Nodes and sources.
+
+import fs from 'node:fs';
+import os from 'node:os';
+import path from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { copyCheckout, root, terminalIn, tryApp } from './testing/user.ts';
+
+const work = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-install-')));
+afterAll(() => fs.promises.rm(work, { recursive: true, force: true }), 120_000);
+
+/** It has this checkout's Node, so that none is fetched. */
+function terminal(folder) {
+  const user = terminalIn(work, folder);
+  user.env.PATH = path.dirname(process.execPath) + path.delimiter + user.env.PATH;
+  return user;
+}
+
+it('packs, creates a project from the tarball, installs it and runs it', async () => {
+  const { cwd: clone, run } = terminal('clone');
+  copyCheckout(clone);
+  // What the set-up has installed and built here need not be made again.
+  fs.symlinkSync(path.join(root, 'node_modules'), path.join(clone, 'node_modules'));
+  for (const built of ['.cache/pages', 'src/servers/console/page/dist', 'systems/barbershop/page/dist']) {
+    fs.cpSync(path.join(root, built), path.join(clone, built), { recursive: true });
+  }
+  await run('npm pack --silent --pack-destination ..');
+  await terminal('.').run('npx --yes --package "$PWD"/holdfast-*.tgz holdfast init shop');
+  const user = terminal('shop');
+  await user.run('npm install');
+  const app = await tryApp(user);
+  expect(await app.holdfast('backup ../shop.tgz')).toContain('Wrote and verified');
+  await app.stop();
+}, 300_000);

@@ -1,0 +1,113 @@
+import { execFile, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import fs from 'node:fs';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import { expect, onTestFinished } from 'vitest';
+
+export const root = path.resolve(import.meta.dirname, '../../..');
+
+/** Copies the files that a clone would have. Packing rewrites package.json, so it is done in a copy. */
+export function copyCheckout(clone) {
+  const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
+    cwd: root,
+  });
+  for (const file of String(files).split('\n')) {
+    if (file !== '' && fs.existsSync(path.join(root, file)))
+      fs.cpSync(path.join(root, file), path.join(clone, file));
+  }
+}
+
+/** A user's terminal in `folder`: the machine's Node or the given version, without this checkout's. */
+export function terminalIn(work, folder, version) {
+  const tools = path.join(work, 'tools');
+  const cwd = path.join(work, folder);
+  fs.mkdirSync(cwd, { recursive: true });
+  const machine = process.env.PATH.split(path.delimiter).filter((each) => !each.includes('node_modules'));
+  const node = version === undefined ? [] : [path.join(tools, 'node_modules', `node${version}`, 'bin')];
+  const inherited = Object.entries(process.env).filter(
+    ([name]) => !/^(NODE_COMPILE_CACHE|NODE_ENV|npm_(?!config_(registry|cache)))/.test(name),
+  );
+  const env = {
+    ...Object.fromEntries(inherited),
+    PATH: [...node, ...machine, path.join(tools, 'node_modules/.bin')].join(path.delimiter),
+    XDG_CACHE_HOME: path.join(work, 'cache'),
+    XDG_DATA_HOME: path.join(work, 'data'),
+    npm_config_prefer_offline: 'true',
+    npm_config_audit: 'false',
+  };
+  const run = async (command) => {
+    const { stdout, stderr } = await promisify(execFile)('sh', ['-c', command], { cwd, env }).catch(
+      (error) => {
+        throw new Error(`${error.message}\n${error.stdout}`);
+      },
+    );
+    return stdout + stderr;
+  };
+  return { cwd, env, run };
+}
+
+/** Runs the project's topology on free ports. Resolves when all of it is ready. */
+export async function up({ cwd, env, run }, config = 'holdfast.config.ts') {
+  fs.writeFileSync(
+    path.join(cwd, 'free.mjs'),
+    `import config from './${config}';
+     const free = (names) => Object.fromEntries(names.map((name) => [name, { port: 0 }]));
+     const names = (config.systems ?? []).flatMap(({ services }) => Object.keys(services));
+     export default {
+       ...config,
+       services: { ...config.services, ...free(names) },
+       ...free(['registry', 'gateway', 'collector', 'console']),
+     };`,
+  );
+  const holdfast = (args) => run(`node_modules/.bin/holdfast --config free.mjs ${args}`);
+  const child = spawn('node_modules/.bin/holdfast', ['up', '--config', 'free.mjs'], { cwd, env });
+  const exit = once(child, 'exit');
+  onTestFinished(() => child.kill() && exit);
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
+  await expect.poll(() => output, { timeout: 120_000 }).toMatch(/Ctrl-C stops everything/);
+  expect(output).toMatch(/All \d+ are ready/);
+  const { port } = JSON.parse(await holdfast('ps --json')).find(({ role }) => role === 'gateway');
+  return {
+    holdfast,
+    console: /See it all: (\S+)/.exec(output)[1],
+    get: (target) => fetch(`http://127.0.0.1:${port}${target}`).then((response) => response.text()),
+    post: (target, body) =>
+      fetch(`http://127.0.0.1:${port}${target}`, { method: 'POST', body }).then((response) =>
+        response.text(),
+      ),
+    async stop() {
+      const address = new URL(/See it all: (\S+)/.exec(output)[1]);
+      const logs = new URL(`/api/telemetry/logs${address.search}&text=listening`, address);
+      const collected = () => fetch(logs).then((response) => response.text());
+      await expect.poll(collected, { timeout: 30_000 }).toContain('listening');
+      await holdfast('down');
+      expect(await exit).toEqual([0, null]);
+    },
+  };
+}
+
+/** Starts the project that `init` writes, tries it, and returns it. */
+export async function tryApp(user, config) {
+  const app = await up(user, config);
+  const order = '{"id":"o1","email":"ada@example.com","cents":250}';
+  await expect.poll(() => app.post('/orders', order), { timeout: 20_000 }).toBe('{"payment":1}');
+  await expect
+    .poll(() => app.get('/mail/ada@example.com'), { timeout: 20_000 })
+    .toBe('["Order o1 is paid."]');
+  expect(Object.keys(JSON.parse(await app.holdfast('openapi')).paths)).toEqual([
+    '/orders',
+    '/mail/{email}',
+  ]);
+  const signIn = await fetch(app.console, { redirect: 'manual' });
+  const headers = { cookie: signIn.headers.get('set-cookie').split(';')[0] };
+  const page = await (await fetch(new URL('/', app.console), { headers })).text();
+  const script = await fetch(new URL(/src="([^"]+\.js)"/.exec(page)[1], app.console), { headers });
+  expect([script.status, script.headers.get('content-type')]).toEqual([
+    200,
+    expect.stringMatching(/javascript/),
+  ]);
+  await script.arrayBuffer();
+  return app;
+}
