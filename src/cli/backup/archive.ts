@@ -150,7 +150,7 @@ function hashed(entry: Entry, hash: Hash): Entry {
   return { ...entry, body: body && passed(body) };
 }
 
-/** A read stream would close the file when it is destroyed, and both passes of a restore need the same one. */
+/** A read stream would close the file when it is destroyed, and both passes of a restore need it. */
 async function* chunksOf(file: FileHandle): AsyncIterable<Uint8Array> {
   for (let position = 0; ; ) {
     const { buffer, bytesRead } = await file.read({ buffer: Buffer.allocUnsafe(1 << 16), position });

@@ -3,7 +3,7 @@ import { mkdir, open, readdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Entry } from './entries.ts';
 
-/** Lists these names in a folder and everything below them. Links are followed; sockets and pipes left out. */
+/** Lists these paths of a folder and all below them. Links are followed; sockets and pipes left out. */
 export async function* readTree(folder: string, paths: readonly string[]): AsyncIterable<Entry> {
   for (const path of paths) {
     const file = join(folder, path);

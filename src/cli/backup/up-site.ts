@@ -156,7 +156,7 @@ export class UpSite implements Site {
     return names.filter((name) => !this.#servers.includes(name)).sort();
   }
 
-  /** Returns the running `up`. If there is none, this process takes the folder until it ends, so none starts. */
+  /** Returns the running `up`. Without one, this process keeps the folder until it ends, so none starts. */
   async #findOrClaim(): Promise<ControlClient | undefined> {
     const found = await findRunning(this.#folder);
     if (found.kind === 'running') return found.client;

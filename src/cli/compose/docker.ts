@@ -15,7 +15,7 @@ export interface ComposeProcess {
 /** A row of `docker compose ps`. `Health` is empty without a health check. */
 export type ComposeContainer = Readonly<Record<'Project' | 'Service' | 'State' | 'Health', string>>;
 
-/** Runs `docker compose` in a project's folder. Variables such as `COMPOSE_FILE` select the stack as usual. */
+/** Runs `docker compose` in a project's folder. Variables such as `COMPOSE_FILE` apply as usual. */
 export class DockerCompose {
   readonly folder: string;
   readonly #environment: NodeJS.ProcessEnv;

@@ -10,7 +10,8 @@ const service = `
         await database.insertInto('numbers').values({ n: Number(params.n) }).execute();
         return {};
       });
-      app.get('/', async () => (await database.selectFrom('numbers').selectAll().execute()).map(({ n }) => n));
+      const all = database.selectFrom('numbers').selectAll();
+      app.get('/', async () => (await all.execute()).map(({ n }) => n));
     },
   });`;
 
