@@ -50,7 +50,11 @@ export class Sandbox {
       rootScript(spec),
       ...this.#asUser(['catatonit', '--', ...command]),
     ];
-    this.child = spawn('unshare', args, { stdio: ['pipe', 'pipe', 'pipe', 'pipe'] }) as Child;
+    // Its own session gives it a share of the CPU, as its own cgroup would.
+    this.child = spawn('unshare', args, {
+      stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
+      detached: true,
+    }) as Child;
     this.started = once(this.child.stdio[3] as Readable, 'readable').then(() =>
       this.child.stdio[3]?.destroy(),
     );
@@ -58,7 +62,8 @@ export class Sandbox {
 
   exec(command: readonly string[], env: readonly string[] = []): Child {
     const namespaces = ['--mount', '--net', '--pid', '--uts', '--ipc', '--root', '--wd'];
-    return spawn('nsenter', [`--target=${this.#first()}`, ...namespaces, ...this.#asUser(command, env)]);
+    const args = [`--target=${this.#first()}`, ...namespaces, ...this.#asUser(command, env)];
+    return spawn('nsenter', args, { detached: true });
   }
 
   /** Signals the first process, or all of them, which stands in for the cgroup freezer. */
