@@ -32,7 +32,7 @@ x-variables: &variables
   HOLDFAST_COLLECTOR: http://collector:4318
   DATA_DIR: ""
   HOLDFAST_SECRETS: /secrets
-  CLUSTER_KEY_FILE: /secrets/cluster-key
+  CLUSTER_KEY: "{secret:cluster-key}"
   HOLDFAST_METRICS_TOKEN: ${HOLDFAST_METRICS_TOKEN:-}
   HOLDFAST_TRUSTED_NETWORK: "true"
 x-postgres: &postgres
@@ -672,7 +672,7 @@ services:
         SELECT format('CREATE DATABASE %I', :'name')
           WHERE :'name' NOT IN (SELECT datname FROM pg_database) \gexec
         ALTER DATABASE :"name" OWNER TO :"role";
-        REVOKE ALL ON DATABASE :"name" FROM PUBLIC;
+        REVOKE ALL ON DATABASE :"name", postgres, template1 FROM PUBLIC;
         SELECT format('GRANT %I TO app', :'role'), 'ALTER ROLE app PASSWORD NULL'
           WHERE to_regrole('app') IS NOT NULL \gexec
         SQL

@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
+import { adoptKeyFile } from '../foundation/cluster-key/index.ts';
 import { parseEnvFile } from '../foundation/std/index.ts';
 import { findWorkspace, shown, type WorkspaceOptions } from './workspace.ts';
 
@@ -19,5 +20,17 @@ export function loadEnvFile(options: WorkspaceOptions, folder: string): void {
       process.env[name] ??= value;
   } catch (error) {
     throw new EnvFileError(`${shown(file, folder)}: ${(error as Error).message}`);
+  }
+  followKeyFile(process.env, dirname(configFile));
+}
+
+/** Sets `CLUSTER_KEY` from `CLUSTER_KEY_FILE`, whose path it makes absolute for child processes. */
+export function followKeyFile(environment: NodeJS.ProcessEnv, folder: string): void {
+  if (!environment.CLUSTER_KEY_FILE) return;
+  environment.CLUSTER_KEY_FILE = resolve(folder, environment.CLUSTER_KEY_FILE);
+  try {
+    environment.CLUSTER_KEY = adoptKeyFile(environment.CLUSTER_KEY_FILE);
+  } catch (error) {
+    throw new EnvFileError(`CLUSTER_KEY_FILE ${(error as Error).message}`);
   }
 }

@@ -33,7 +33,9 @@ it(
   async () => {
     const config = systemConfigText('toystore', 'collector: { port: 0 }, console: { port: 0 },');
     const { folder } = folderWith(config);
-    const up = await folder.up([], { CLUSTER_KEY_FILE: folder.write('keys', 'old\n') });
+    folder.write('keys', 'old\n');
+    folder.write('.env', 'CLUSTER_KEY_FILE=keys');
+    const up = await folder.up();
     const ports = Object.fromEntries((await folder.rows()).map(({ instance, port }) => [instance, port]));
     const at = (instance, path, init) => fetch(`http://127.0.0.1:${ports[instance]}${path}`, init);
     const order = async () => {
@@ -42,7 +44,7 @@ it(
     };
     await expect.poll(order, { timeout: waitMs }).toBe(200);
     const statuses = new Set();
-    for (const keys of ['old\r\nnew\r\n', 'new\nold', '', 'new']) {
+    for (const keys of ['old\r\nnew\r\n', 'new\nold', 'no key', '# after old\nnew']) {
       folder.write('keys', keys);
       for (let count = 0; count < 10; count++) statuses.add(await setTimeout(200).then(order));
     }
@@ -52,6 +54,9 @@ it(
         (await at(instance, '/metrics', { headers: { 'x-holdfast-key': key } })).status;
       expect([instance, await statusWith('old'), await statusWith('new')]).toEqual([instance, 401, 200]);
     }
+    expect(up.out).toContain('The previous cluster keys stay in use');
+    expect(await folder.run('calls', 'explain', 'toystore')).toMatchObject({ code: 0, err: '' });
+    expect((await fetch((await folder.run('console')).out.trim())).status).toBe(200);
     // A new process has to make new links, with the new key.
     expect((await folder.run('restart', 'toystore-catalog')).code).toBe(0);
     await expect.poll(order, { timeout: waitMs }).toBe(200);

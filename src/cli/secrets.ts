@@ -1,20 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { adoptKeyFile } from '../foundation/cluster-key/index.ts';
 import { describeError } from '../foundation/std/index.ts';
-import { EnvFileError } from './env-file.ts';
+import { EnvFileError, followKeyFile } from './env-file.ts';
 
 /**
- * Sets `CLUSTER_KEY` from `CLUSTER_KEY_FILE`, and replaces `{secret:name}` in variables with the file of that
- * name in the folder `HOLDFAST_SECRETS`.
+ * Replaces `{secret:name}` in variables with the file of that name in the folder `HOLDFAST_SECRETS`. A
+ * cluster key that is given so follows its file.
  */
 export function fillSecrets(environment: NodeJS.ProcessEnv): void {
-  try {
-    if (environment.CLUSTER_KEY_FILE) environment.CLUSTER_KEY = adoptKeyFile(environment.CLUSTER_KEY_FILE);
-  } catch (error) {
-    throw new EnvFileError(`CLUSTER_KEY_FILE ${describeError(error)}`);
-  }
   const folder = environment.HOLDFAST_SECRETS;
+  const keyName = /^\{secret:(\w[\w.-]*)\}$/.exec(environment.CLUSTER_KEY ?? '')?.[1];
+  if (folder && keyName) environment.CLUSTER_KEY_FILE ||= join(folder, keyName);
+  followKeyFile(environment, '.');
   if (!folder) return;
   for (const [variable, value] of Object.entries(environment)) {
     if (!value?.includes('{secret:')) continue;

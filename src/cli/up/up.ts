@@ -34,8 +34,9 @@ export async function up(options: UpOptions): Promise<number> {
     err.line(refusal);
     return 1;
   }
-  if (environment.CLUSTER_KEY && !isClusterKey(environment.CLUSTER_KEY)) {
-    err.line(`CLUSTER_KEY in the environment must be ${keyRule}: set it so, or unset it.`);
+  for (const name of ['CLUSTER_KEY', 'CLUSTER_KEY_SECONDARY', 'HOLDFAST_METRICS_TOKEN']) {
+    if (!environment[name] || isClusterKey(environment[name])) continue;
+    err.line(`${name} in the environment must be ${keyRule}: set it so, or unset it.`);
     return 1;
   }
   const { dataFolder } = options;

@@ -18,13 +18,15 @@ const given = new Set<string>();
 let current: Keys | undefined;
 let file: string | undefined;
 let readAtMs = 0;
+let problem: string | undefined;
 
-/** Throws `invalid_argument` unless the file holds at least one key, and nothing else. */
+/** Skips empty lines and comments. Throws `invalid_argument` if there is no key, or any other line. */
 export function readKeyFile(path: string): Keys {
   try {
-    const keys = readFileSync(path, 'utf8').trim().split(/\s+/);
-    if (keys.every(isClusterKey)) return keys as unknown as Keys;
-    throw new Error('it must have one key on each line, of at most 512 printable ASCII characters');
+    const lines = readFileSync(path, 'utf8').split(/[\r\n]/);
+    const [first, ...others] = lines.map((line) => line.trim()).filter((line) => /^[^#]/.test(line));
+    if (first !== undefined && [first, ...others].every(isClusterKey)) return [first, ...others];
+    throw new Error('each line must be a key of at most 512 printable ASCII characters without spaces');
   } catch (error) {
     throw new HoldfastError('invalid_argument', `${path} cannot be used: ${describeError(error)}.`);
   }
@@ -60,8 +62,11 @@ export function acceptedKeys(key: string): Keys | undefined {
     readAtMs = performance.now();
     try {
       use(readKeyFile(file));
-    } catch {
-      // A file that is being replaced leaves the previous keys in use.
+      problem = undefined;
+    } catch (error) {
+      const text = `${describeError(error)} The previous cluster keys stay in use.`;
+      if (text !== problem) process.emitWarning(text);
+      problem = text;
     }
   }
   return current;

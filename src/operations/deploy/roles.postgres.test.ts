@@ -38,7 +38,7 @@ it('Compose gives each service its own role, also for the databases of an earlie
   const change = 'ALTER TABLE notes ADD text text; INSERT INTO notes DEFAULT VALUES; SELECT id FROM notes';
   expect(await as('app_orders', 'orders', change)).toEqual([{ id: 1 }, { id: 2 }]);
   await as('app_e-mail', 'e-mail', 'CREATE TABLE sent (id int)');
-  for (const name of ['orders', 'retired'])
+  for (const name of ['orders', 'retired', 'postgres', 'template1'])
     await expect(as('app_e-mail', name, 'SELECT 1')).rejects.toThrow('permission denied for database');
   const withPassword = "SELECT rolname FROM pg_authid WHERE rolpassword <> '' ORDER BY 1";
   expect(await primary.ask(withPassword)).toEqual([{ rolname: 'app_e-mail' }, { rolname: 'app_orders' }]);

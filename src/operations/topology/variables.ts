@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { currentKey } from '../../foundation/cluster-key/index.ts';
 import type { Breakage } from '../../foundation/host/index.ts';
 import type { GatewayConfig } from './gateway.ts';
 import type { ProcessSpec } from './topology.ts';
@@ -43,7 +44,7 @@ export function environmentOf(
     // Every request that delivers telemetry would produce more telemetry.
     ...(spec.role === 'collector' ? { [endpointName]: undefined } : {}),
     ...spec.env,
-    CLUSTER_KEY: settings.clusterKey,
+    CLUSTER_KEY: currentKey(settings.clusterKey),
     PORT: String(spec.port),
     HOST: settings.host,
     // `up`, the other commands and the console reach every process on loopback.

@@ -52,8 +52,8 @@ export function consoleService(): ServiceDefinition {
       });
       const audit = new Audit(env.dataFolder, log, () => clock.wallMs());
       const parts = { platform, poller, viewers, drills, audit, reports };
-      // A token that is derived from a key is replaced with that key.
-      const isDerived = token === consoleTokenOf(env.variables.CLUSTER_KEY ?? '');
+      // In a deployment, a token that is derived from a key is replaced with that key.
+      const isDerived = control === undefined && token === consoleTokenOf(env.variables.CLUSTER_KEY ?? '');
       const currentToken = (): string => (isDerived ? consoleTokenOf(env.clusterKey ?? '') : token);
       guard(app, { token: currentToken, host: env.host, port: env.port });
       addReads(app, parts);

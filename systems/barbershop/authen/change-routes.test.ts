@@ -16,11 +16,11 @@ it('a draining instance returns 503 to change feed subscribers without logging a
   );
   let drain: (() => void) | undefined;
   const authen = await startUnderTest({
-    http(app, { requireKey }) {
+    http(app, { requireCaller }) {
       const onDrain = (end: () => void): void => {
         drain = end;
       };
-      changeRoutes(app, { changes: new Changes(database, clock) }, { requireKey, onDrain });
+      changeRoutes(app, { changes: new Changes(database, clock) }, { requireCaller, onDrain });
     },
   });
   try {

@@ -81,7 +81,7 @@ function appPart({ workloads, serviceIdentity }: Deployment, image: string): Par
   const variables: Record<string, string | undefined> = {
     ...{ HOST, HOLDFAST_REGISTRY, HOLDFAST_COLLECTOR, DATA_DIR: '' },
     HOLDFAST_SECRETS: '/secrets',
-    CLUSTER_KEY_FILE: '/secrets/cluster-key',
+    CLUSTER_KEY: '{secret:cluster-key}',
     HOLDFAST_METRICS_TOKEN: `\${HOLDFAST_METRICS_TOKEN:-}`,
     ...(serviceIdentity && {
       HOLDFAST_SERVICE_IDENTITY: 'on',

@@ -49,7 +49,7 @@ SELECT format('CREATE ROLE %I IN ROLE pg_read_all_stats', :'role')
 SELECT format('CREATE DATABASE %I', :'name')
   WHERE :'name' NOT IN (SELECT datname FROM pg_database) \\gexec
 ALTER DATABASE :"name" OWNER TO :"role";
-REVOKE ALL ON DATABASE :"name" FROM PUBLIC;
+REVOKE ALL ON DATABASE :"name", postgres, template1 FROM PUBLIC;
 SELECT format('GRANT %I TO app', :'role'), 'ALTER ROLE app PASSWORD NULL'
   WHERE to_regrole('app') IS NOT NULL \\gexec
 SQL
