@@ -1,0 +1,60 @@
+// `backup --compose` and `restore --compose` when they are killed or refused, on kvs alone. See
+// testing/bridge/bridge.ts for what it needs. The tests build on each other.
+
+import { spawn } from 'node:child_process';
+import { readdirSync } from 'node:fs';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { Bridge } from './testing/bridge/bridge.ts';
+
+const poll = { timeout: 120_000, interval: 200 };
+let bridge: Bridge;
+let url: string;
+
+const holdfast = (line: string) => bridge.holdfast(line.split(' '));
+const compose = (line: string) => bridge.compose(line.split(' '));
+const replicas = async () => (await compose('ps --services')).match(/kvs-\d/g)?.sort() ?? [];
+const put = async (value: string) => (await fetch(url, { method: 'PUT', body: `{"value":"${value}"}` })).ok;
+
+/** Starts a command, and returns what kills it with all that a terminal would. */
+function killable(line: string) {
+  const options = { cwd: bridge.project, env: bridge.env, detached: true, stdio: 'ignore' } as const;
+  const { pid } = spawn(process.execPath, ['src/cli/bin.mjs', ...line.split(' ')], options);
+  return () => process.kill(-Number(pid), 'SIGKILL');
+}
+
+beforeAll(async () => {
+  bridge = await Bridge.start();
+  await holdfast('render compose kvs');
+  await compose('up -d --wait');
+  url = `http://${await bridge.published(8000)}/kvs-service/kvs/note`;
+}, 300_000);
+afterAll(() => bridge.stop());
+
+it('refuses a restore that is not confirmed, or is for up', async () => {
+  await expect.poll(() => put('old'), poll).toBe(true);
+  await holdfast('backup a.tgz --compose');
+  await expect(holdfast('restore a.tgz --compose')).rejects.toThrow('Add --yes');
+  await expect(holdfast('restore a.tgz --yes')).rejects.toThrow('add --compose');
+  expect(await replicas()).toHaveLength(3);
+  await expect.poll(() => put('new'), poll).toBe(true);
+});
+
+it('starts again what a killed backup had stopped, and nothing else', async () => {
+  await compose('stop kvs-3');
+  const kill = killable('backup b.tgz --compose');
+  await expect.poll(replicas, poll).toEqual([]);
+  kill();
+  await expect.poll(() => readdirSync(bridge.project).join(), poll).not.toContain('b.tgz');
+  expect(await replicas()).toEqual(['kvs-1', 'kvs-2']);
+});
+
+it('does not start after a killed restore, until the restore is repeated', async () => {
+  const kill = killable('restore a.tgz --compose --yes');
+  await expect.poll(() => compose('ps --services'), poll).not.toMatch(/registry|kvs/);
+  const secrets = () => compose('run --rm -T --no-deps --entrypoint ls secrets /data');
+  await expect.poll(secrets, poll).toContain('restoring');
+  kill();
+  await expect(compose('up -d')).rejects.toThrow('"secrets" didn\'t complete successfully');
+  await holdfast('restore a.tgz --compose --yes');
+  await expect.poll(async () => (await fetch(url)).json(), poll).toMatchObject({ value: 'old' });
+});
