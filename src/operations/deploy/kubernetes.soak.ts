@@ -120,12 +120,17 @@ it('runs those pods under podman kube play, with mutual TLS, and follows a repli
   const pods = await get('pods');
   const folder = mkdtempSync(join(podman.folder, 'node-'));
   onTestFinished(async () => {
-    await podman.run('pod', 'rm', '-fi', '-t', '5', ...pods.map(({ metadata }) => metadata.name));
-    const claims = JSON.stringify(pods).match(/(?<="claimName":")[^"]+/g) ?? [];
-    await podman.run('volume', 'rm', '-f', ...claims);
     await Promise.all([postgres.remove(), redis.close()]);
     rmSync(folder, { recursive: true });
-  }, 180_000);
+  });
+  onTestFinished(async () => {
+    // podman 4.3 fails if a container exits just as it sends SIGKILL, so the timeout is far above a drain.
+    const containers = pods.map(({ metadata, spec }) => `${metadata.name}-${spec.containers[0].name}`);
+    await podman.run('stop', '-i', '-t', '60', ...containers);
+    await podman.run('pod', 'rm', '-fi', ...pods.map(({ metadata }) => metadata.name));
+    const claims = JSON.stringify(pods).match(/(?<="claimName":")[^"]+/g) ?? [];
+    await podman.run('volume', 'rm', '-f', ...claims);
+  }, 300_000);
   const secrets: Record<string, string> = { 'cluster-key': crypto.randomUUID() };
   for (const key of ['redis-registry', 'redis-cache']) secrets[key] = redis.url;
   for (const [key, name] of JSON.stringify(pods).matchAll(/postgres-([\w-]+)/g)) {
