@@ -144,7 +144,7 @@ export const projectCommands: readonly Builtin[] = [
   {
     name: 'secrets',
     args: '[rotate]',
-    summary: 'in the Compose container of that name: create the secrets, or replace the cluster key',
+    summary: 'under Compose: create the secrets, or replace the cluster key',
     group: deploying,
     yieldsToSystem: true,
     examples: [['docker compose run --rm secrets holdfast secrets rotate', 'with no restart']],
