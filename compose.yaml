@@ -624,7 +624,7 @@ services:
     environment:
       HOST: 0.0.0.0
       PGDATA: /var/lib/postgresql/data/cluster
-      PRIMARY: postgres://postgres@postgres-1:5432,postgres-2:5432,postgres-3:5432/postgres?target_session_attrs=primary&connect_timeout=3
+      PRIMARY: postgres://postgres@postgres-1:5432,postgres-2:5432,postgres-3:5432/postgres?target_session_attrs=primary&connect_timeout=3&tcp_user_timeout=5000&keepalives_idle=2&keepalives_interval=1
       NODE: postgres-1
     volumes:
       - postgres-1:/var/lib/postgresql/data
@@ -636,7 +636,7 @@ services:
     environment:
       HOST: 0.0.0.0
       PGDATA: /var/lib/postgresql/data/cluster
-      PRIMARY: postgres://postgres@postgres-1:5432,postgres-2:5432,postgres-3:5432/postgres?target_session_attrs=primary&connect_timeout=3
+      PRIMARY: postgres://postgres@postgres-1:5432,postgres-2:5432,postgres-3:5432/postgres?target_session_attrs=primary&connect_timeout=3&tcp_user_timeout=5000&keepalives_idle=2&keepalives_interval=1
       NODE: postgres-2
     volumes:
       - postgres-2:/var/lib/postgresql/data
@@ -646,7 +646,7 @@ services:
     environment:
       HOST: 0.0.0.0
       PGDATA: /var/lib/postgresql/data/cluster
-      PRIMARY: postgres://postgres@postgres-1:5432,postgres-2:5432,postgres-3:5432/postgres?target_session_attrs=primary&connect_timeout=3
+      PRIMARY: postgres://postgres@postgres-1:5432,postgres-2:5432,postgres-3:5432/postgres?target_session_attrs=primary&connect_timeout=3&tcp_user_timeout=5000&keepalives_idle=2&keepalives_interval=1
       NODE: postgres-3
     volumes:
       - postgres-3:/var/lib/postgresql/data
@@ -686,7 +686,7 @@ services:
     healthcheck:
       disable: true
     environment:
-      PRIMARY: postgres://postgres@postgres-1:5432,postgres-2:5432,postgres-3:5432/postgres?target_session_attrs=primary&connect_timeout=3
+      PRIMARY: postgres://postgres@postgres-1:5432,postgres-2:5432,postgres-3:5432/postgres?target_session_attrs=primary&connect_timeout=3&tcp_user_timeout=5000&keepalives_idle=2&keepalives_interval=1
     volumes: [secrets-postgres.cluster:/secrets:ro]
     depends_on:
       postgres-1:

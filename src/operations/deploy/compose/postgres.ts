@@ -3,6 +3,11 @@ import { after, bash, confined, healthcheck, type Part, secretsVolume } from './
 
 const nodes = ['postgres-1', 'postgres-2', 'postgres-3'];
 const hosts = nodes.map((name) => `${name}:5432`).join();
+/**
+ * A replica's WAL receiver ignores `connect_timeout`. Without the others it waits for minutes on the address
+ * of a primary that has vanished, and a promoted replica cannot commit until it follows.
+ */
+const timeouts = 'connect_timeout=3&tcp_user_timeout=5000&keepalives_idle=2&keepalives_interval=1';
 
 /**
  * A data folder is built under a temporary name, so that an interrupted first start is redone. postgres-1
@@ -74,7 +79,7 @@ export function postgresPart(databases: readonly string[]): Part {
   const environment = {
     HOST: '0.0.0.0',
     PGDATA: '/var/lib/postgresql/data/cluster',
-    PRIMARY: `postgres://postgres@${hosts}/postgres?target_session_attrs=primary&connect_timeout=3`,
+    PRIMARY: `postgres://postgres@${hosts}/postgres?target_session_attrs=primary&${timeouts}`,
   };
   const shared = {
     image: images.postgres,
