@@ -2,9 +2,9 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { NumbersProject } from './testing/backup-project.ts';
-import { waitMs } from './testing/harness.ts';
+import { configText, TestFolder, twoServices, waitMs } from './testing/harness.ts';
 
 const projects = [];
 function project(name) {
@@ -76,6 +76,48 @@ it('starts again only what it stopped, after an error and after kill -9', async 
   await expect.poll(() => states(folder), poll).toEqual(['ready', 'stopped']);
   await expect.poll(() => partials(folder), poll).toEqual([]);
   expect(fs.existsSync(join(folder.path, 'a.tgz'))).toBe(false);
+}, 60_000);
+
+it('stops a gateway that has a transaction log, and restores that log', async () => {
+  const folder = new TestFolder(configText(twoServices));
+  projects.push(folder);
+  const log = store(folder, 'data/gateway/gateway-coordinator.sqlite', 'old');
+  store(folder, 'data/echo-b/note', 'old');
+  await folder.up();
+  const { pid } = await folder.row('gateway');
+  expect(await folder.run('backup', 'a.tgz')).toMatchObject({ code: 0, err: '' });
+  const gateway = await folder.row('gateway');
+  expect([gateway.state, gateway.pid === pid]).toEqual(['ready', false]);
+  await folder.run('down');
+  fs.writeFileSync(log, 'new');
+  expect((await folder.run('restore', 'a.tgz', '--yes')).code).toBe(0);
+  expect(fs.readFileSync(log, 'utf8')).toBe('old');
+}, 60_000);
+
+it.runIf(fs.existsSync('/dev/shm'))(
+  'restores into a store that is a link to another file system',
+  async () => {
+    const folder = project();
+    const disk = fs.mkdtempSync('/dev/shm/holdfast-');
+    onTestFinished(() => fs.rmSync(disk, { recursive: true }));
+    fs.mkdirSync(folder.data);
+    fs.symlinkSync(disk, join(folder.data, 'data'));
+    const note = store(folder, 'data/source/note', 'old');
+    await folder.run('backup', 'a.tgz');
+    fs.writeFileSync(note, 'new');
+    expect(await folder.run('restore', 'a.tgz', '--yes')).toMatchObject({ code: 0, err: '' });
+    expect([fs.readFileSync(note, 'utf8'), fs.readdirSync(disk)]).toEqual(['old', ['source']]);
+  },
+  60_000,
+);
+
+it('names the services whose DATABASE_FILE in .env is outside the backup', async () => {
+  const folder = project();
+  store(folder, 'data/source/note', 'old');
+  folder.write('.env', 'DATABASE_FILE=app.sqlite');
+  expect((await folder.run('backup', 'a.tgz')).err).toContain('It lacks the databases of source, copy,');
+  folder.write('.env', 'DATABASE_FILE=.holdfast/data/app.sqlite');
+  expect((await folder.run('backup', 'b.tgz')).err).toBe('');
 }, 60_000);
 
 it('changes nothing unless the archive is intact, fits the project and is confirmed', async () => {

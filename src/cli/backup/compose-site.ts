@@ -1,6 +1,7 @@
 import { pipeline } from 'node:stream/promises';
 import { entries } from 'tar';
 import { HoldfastError } from '../../foundation/std/index.ts';
+import type { ProcessSpec } from '../../operations/topology/index.ts';
 import type { DockerCompose } from '../compose/docker.ts';
 import type { StoreReader } from './archive.ts';
 import { type Entry, entryOf, packed } from './entries.ts';
@@ -51,11 +52,16 @@ export class ComposeSite implements Site {
   readonly #stateful: readonly string[];
   readonly #stores: string[];
 
-  static async open(compose: DockerCompose): Promise<ComposeSite> {
-    return new ComposeSite(compose, JSON.parse(await compose.run('config', '--format', 'json')));
+  /** `specs` supply the variables of the config, which are in the image and not in the Compose file. */
+  static async open(compose: DockerCompose, specs: readonly ProcessSpec[]): Promise<ComposeSite> {
+    return new ComposeSite(compose, JSON.parse(await compose.run('config', '--format', 'json')), specs);
   }
 
-  private constructor(compose: DockerCompose, { name, services }: ComposeConfig) {
+  private constructor(
+    compose: DockerCompose,
+    { name, services }: ComposeConfig,
+    specs: readonly ProcessSpec[],
+  ) {
     this.#compose = compose;
     this.#containers = Object.keys(services);
     if (!this.#containers.includes(secrets)) {
@@ -68,8 +74,11 @@ export class ComposeSite implements Site {
       (each) => services[each]?.command?.slice(0, 2).join(' ') === 'holdfast run' && !isServer(each),
     );
     this.services = [...new Set(instances.map((each) => each.replace(/-\d+$/, '')))];
-    this.elsewhere = instances.filter((each) => {
-      const url = services[each]?.environment?.DATABASE_URL;
+    this.elsewhere = this.#containers.filter((each) => {
+      if (!instances.includes(each) && each !== 'gateway') return false;
+      const spec = specs.find(({ instance }) => instance === each);
+      const variables = { ...spec?.env, ...spec?.deploy?.env, ...services[each]?.environment };
+      const url = variables.DATABASE_URL?.replace('{postgres}', variables.HOLDFAST_POSTGRES ?? '');
       return url && !url.includes(`@${postgres}:`);
     });
     this.#stateful = instances.filter((each) =>

@@ -1,4 +1,5 @@
 import { dirname } from 'node:path';
+import { loadTopology } from '../../operations/topology/index.ts';
 import { loadProject } from '../commands/project.ts';
 import { DockerCompose } from '../compose/docker.ts';
 import type { Invocation } from '../invocation.ts';
@@ -12,7 +13,10 @@ export async function openSite(invocation: Invocation): Promise<Site | undefined
   const { options, folder, environment } = invocation;
   if (options.compose) {
     const { configFile } = findWorkspace(options, folder);
-    return ComposeSite.open(new DockerCompose(configFile ? dirname(configFile) : folder, environment));
+    const compose = new DockerCompose(configFile ? dirname(configFile) : folder, environment);
+    // The stack runs the config in its image, so a missing or broken one here must not prevent a backup.
+    const loaded = configFile ? await loadTopology(configFile, { from: folder }) : undefined;
+    return ComposeSite.open(compose, loaded?.ok ? loaded.topology.processes : []);
   }
   const project = await loadProject(invocation);
   return project && new UpSite(project, environment);

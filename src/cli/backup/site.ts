@@ -1,3 +1,4 @@
+import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
 import type { Manifest, StoreReader } from './archive.ts';
 import type { Entry } from './entries.ts';
 import type { Pause } from './pause.ts';
@@ -27,4 +28,10 @@ export interface RestorePlan {
   readonly hasData: boolean;
   /** Replaces all data with the stores that `read` supplies, and resolves to a line for the user. */
   replace(read: (reader: StoreReader) => Promise<unknown>): Promise<string>;
+}
+
+/** Returns the processes that may have a database: services, and a gateway that coordinates transactions. */
+export function databaseUsersOf({ processes, gateway }: Topology): ProcessSpec[] {
+  const coordinates = gateway.routes.some((route) => route.transaction);
+  return processes.filter(({ role }) => role === 'service' || (role === 'gateway' && coordinates));
 }

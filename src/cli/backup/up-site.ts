@@ -8,10 +8,11 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { HoldfastError } from '../../foundation/std/index.ts';
+import { fillVariables } from '../../operations/topology/index.ts';
 import { notRunningText } from '../commands/not-running.ts';
 import type { Project } from '../commands/project.ts';
 import { limits } from '../limits.ts';
@@ -21,13 +22,16 @@ import { factsOf } from '../up/driver/processes.ts';
 import { claimFolder, releaseFolder } from '../up/driver/run-file.ts';
 import type { StoreReader } from './archive.ts';
 import { readTree, syncFolder, writeTree } from './files.ts';
-import type { BackupPlan, RestorePlan, Site } from './site.ts';
+import { type BackupPlan, databaseUsersOf, type RestorePlan, type Site } from './site.ts';
 
 /** The folders in the data folder that a backup holds. */
 export const upStores = ['data', 'engines'];
 
 /** It is not compiled, so it lies in `src` in the package too. */
 const bin = fileURLToPath(new URL('../../../src/cli/bin.mjs', import.meta.url));
+
+/** A restore unpacks each store into this folder inside it, since a store may be on another disk. */
+const staging = '.restored';
 
 /** Caches are not copied. A restore deletes them, since they would hold newer data than the databases. */
 const isCache = (store: string, name: string): boolean => store === 'engines' && /^redis-\d$/.test(name);
@@ -41,27 +45,28 @@ export class UpSite implements Site {
   readonly elsewhere: readonly string[];
   readonly #folder: string;
   readonly #configFile: string;
-  /** The instances of the platform's servers. Their data, the telemetry, is neither copied nor replaced. */
+  /** The platform's servers but the gateway. Their data, the telemetry, is neither copied nor replaced. */
   readonly #servers: readonly string[];
 
-  constructor(
-    { topology: { processes }, configFile, dataFolder }: Project,
-    environment: NodeJS.ProcessEnv,
-  ) {
+  constructor({ topology, configFile, dataFolder }: Project, environment: NodeJS.ProcessEnv) {
+    const { processes } = topology;
     const manifest = join(dirname(configFile), 'package.json');
     const text = existsSync(manifest) ? new TextDecoder().decode(readFileSync(manifest)) : '{}';
     this.project = JSON.parse(text).name ?? null;
     this.services = [
       ...new Set(processes.flatMap((each) => (each.role === 'service' ? each.service : []))),
     ];
-    this.#servers = processes.flatMap((each) => (each.role === 'service' ? [] : each.instance));
-    this.elsewhere = this.services.filter((name) => {
-      const env = processes.find(({ service }) => service === name)?.env ?? {};
-      if (env.DATABASE_URL === '{postgres}' && existsSync(join(dataFolder, 'engines', 'postgres-1')))
-        return false;
-      const own = env.DATABASE_URL === '{postgres}' ? undefined : (env.DATABASE_URL ?? env.DATABASE_FILE);
-      return own === undefined ? Boolean(environment.DATABASE_URL) : !own.includes('{data}');
+    this.#servers = processes.flatMap(({ role, instance }) =>
+      role === 'service' || role === 'gateway' ? [] : instance,
+    );
+    const postgres = existsSync(join(dataFolder, 'engines', 'postgres-1')) ? '{postgres}' : undefined;
+    const outside = databaseUsersOf(topology).filter(({ env, service }) => {
+      const own = fillVariables(env, { postgres, data: join(dataFolder, 'data', service) });
+      const { DATABASE_URL: url, DATABASE_FILE: file } = { ...environment, ...own };
+      if (url) return !url.includes('{postgres}');
+      return file && !resolve(dirname(configFile), file).startsWith(join(dataFolder, 'data', sep));
     });
+    this.elsewhere = [...new Set(outside.map(({ service }) => service))];
     this.name = dataFolder;
     this.#folder = dataFolder;
     this.#configFile = configFile;
@@ -74,22 +79,24 @@ export class UpSite implements Site {
       throw new HoldfastError('failed_precondition', `There is no data in ${this.#folder} to back up.`);
     }
     const client = await this.#findOrClaim();
+    // A gateway has a folder only if it coordinates transactions, whose log is there.
+    const roles = this.#namesIn('data').includes('gateway') ? ['gateway', 'service'] : ['service'];
     const writers = async () =>
       ((await client?.list())?.processes ?? []).filter(
-        ({ role, service }) => role === 'service' || (role === 'engine' && service !== 'redis'),
+        ({ role, service }) => roles.includes(role) || (role === 'engine' && service !== 'redis'),
       );
     const live = (await writers()).filter(({ state }) => state !== 'stopped');
-    const commands = (action: string, roles: readonly string[]) =>
-      roles
-        .map((role) => live.flatMap((row) => (row.role === role ? row.instance : [])))
+    const commands = (action: string, groups: readonly (readonly string[])[]) =>
+      groups
+        .map((group) => live.flatMap((row) => (group.includes(row.role) ? row.instance : [])))
         .filter((names) => names.length > 0)
         .map((names) => [process.execPath, bin, action, '--data', this.#folder, ...names] as const);
     return {
       stores,
       pause: {
         folder: dirname(this.#configFile),
-        stop: commands('stop', ['service', 'engine']),
-        start: commands('start', ['engine', 'service']),
+        stop: commands('stop', [roles, ['engine']]),
+        start: commands('start', [['engine'], roles]),
       },
       entriesOf: (store) => {
         const names = this.#namesIn(store).filter((name) => !isCache(store, name));
@@ -129,31 +136,35 @@ export class UpSite implements Site {
 
   /** The old data goes only when all of the new data is on the disk. */
   async #replace(read: (reader: StoreReader) => Promise<unknown>): Promise<void> {
-    const staged = join(this.#folder, 'restored');
+    const stagedOf = (store: string): string => join(this.#folder, store, staging);
     const remove = (path: string): void => rmSync(path, { recursive: true, force: true });
-    remove(staged);
     try {
-      mkdirSync(staged, { mode: 0o700 });
-      await read((store, entries) => writeTree(join(staged, store), entries));
+      for (const store of upStores) {
+        mkdirSync(join(this.#folder, store), { recursive: true });
+        remove(stagedOf(store));
+        mkdirSync(stagedOf(store), { mode: 0o700 });
+      }
+      await read((store, entries) => writeTree(stagedOf(store), entries));
       writeFileSync(restoreMarkerOf(this.#folder), '');
       await syncFolder(this.#folder);
       for (const store of upStores) {
-        const [from, to] = [join(staged, store), join(this.#folder, store)];
+        const [from, to] = [stagedOf(store), join(this.#folder, store)];
         for (const name of this.#namesIn(store)) remove(join(to, name));
-        mkdirSync(to, { recursive: true });
-        for (const name of this.#namesIn(store, staged)) renameSync(join(from, name), join(to, name));
+        for (const name of this.#namesIn(join(store, staging)))
+          renameSync(join(from, name), join(to, name));
         await syncFolder(to);
       }
       rmSync(restoreMarkerOf(this.#folder));
       await syncFolder(this.#folder);
     } finally {
-      remove(staged);
+      for (const store of upStores) remove(stagedOf(store));
     }
   }
 
-  #namesIn(store: string, folder = this.#folder): string[] {
-    const names = existsSync(join(folder, store)) ? readdirSync(join(folder, store)) : [];
-    return names.filter((name) => !this.#servers.includes(name)).sort();
+  #namesIn(path: string): string[] {
+    const folder = join(this.#folder, path);
+    const names = existsSync(folder) ? readdirSync(folder) : [];
+    return names.filter((name) => name !== staging && !this.#servers.includes(name)).sort();
   }
 
   /** Returns the running `up`. Without one, this process keeps the folder until it ends, so none starts. */
