@@ -1,5 +1,5 @@
-// The repository's compose.yaml under Docker Compose and rootless podman, with the procedures of the
-// operations manual. Needs docker-compose, podman, PostgreSQL and Redis; see docs/operating/deploy.md.
+// The repository's compose.yaml with the image of its Dockerfile, under Docker Compose and rootless podman.
+// The procedures of the manual are in bridge.soak.ts. For what both need, see docs/operating/deploy.md.
 
 import type { ChildProcess } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -19,19 +19,18 @@ const services = Object.entries<{ image: string; profiles?: string[] }>(
 let api: ChildProcess;
 let addresses: Record<string, string>;
 
-const compose = (args: string[], input: Buffer | string = '') =>
-  run('docker-compose', ['--progress=quiet', '-f', file, '-f', override, ...args], { ...podman.as, input });
+const compose = (args: string[]) =>
+  run('docker-compose', ['--progress=quiet', '-f', file, '-f', override, ...args], podman.as);
 const exec = async (service: string, script: string) =>
   String(await compose(['exec', '-T', service, 'bash', '-euc', script]));
-const oneOff = (service: string, script: string, input?: Buffer) =>
-  compose(['run', '--rm', '-T', '--no-deps', '--entrypoint', 'bash', service, '-euc', script], input);
 const sql = (node: string, query: string) =>
   exec(node, `PGPASSWORD=$(cat /secrets/postgres-password) psql -h /tmp -U postgres -Atc "${query}"`);
+const redis = 'REDISCLI_AUTH=$(cat /secrets/redis-password) redis-cli';
 const visit = () => new Visit(`${addresses.gateway}:8000`);
 
 /** In place of a bridge and its DNS, every container gets a loopback address and a hosts file. */
-function place(subnet: number): void {
-  addresses = Object.fromEntries(services.map(([name], index) => [name, `127.26.${subnet}.${index + 2}`]));
+function place(): void {
+  addresses = Object.fromEntries(services.map(([name], index) => [name, `127.26.1.${index + 2}`]));
   const hosts = JSON.stringify(Object.entries(addresses).map(([name, address]) => `${name}:${address}`));
   const entries = services.map(([name, { image }]) => {
     const engine = /^(postgres|redis):/.exec(image)?.[1];
@@ -79,7 +78,7 @@ beforeAll(async () => {
   await podman.build(repository, 'localhost/holdfast:dev');
   for (const engine of ['postgres', 'redis'] as const) await podman.standIn(engine);
   api = podman.serve();
-  place(1);
+  place();
   await vi.waitFor(() => compose(['down', '-v']), patiently);
 }, 900_000);
 
@@ -105,60 +104,4 @@ it('serves all four systems, on PostgreSQL with replicas and a Redis Cluster', a
   expect(await sql('postgres-1', 'SELECT sync_state FROM pg_stat_replication')).toBe('quorum\nquorum\n');
   const keys = await exec('redis-1', `for n in 1 2 3; do ${redis} -h redis-$n keys '*'; done`);
   expect(keys).toContain('holdfast:barbershop:user:');
-});
-
-const redis = 'REDISCLI_AUTH=$(cat /secrets/redis-password) redis-cli';
-
-it('the console, ps, logs, events and transactions work without holdfast up', async () => {
-  const holdfast = (command: string) => exec('console', `holdfast ${command}`);
-  expect(await holdfast('ps')).toMatch(/chat-3 +127\.26\.1\.\d+ +8210 +ready/);
-  await expect.poll(() => holdfast('logs kvs -n 500'), patiently).toMatch(/kvs-2.*listening/);
-  expect(await holdfast('transactions ls')).toContain('committed');
-  expect(await holdfast('events ls')).toContain('booking');
-  const { search } = new URL(await holdfast('console'));
-  const systems = await fetch(`http://${addresses.console}:8600/api/past${search}`);
-  expect(await systems.text()).toContain('toystore-order-3');
-});
-
-it('keeps the data over a restart with new addresses and rotated secrets', async () => {
-  const key = await exec('console', 'cat /secrets/cluster-key');
-  await compose(['down']);
-  place(2);
-  await oneOff('secrets', 'rm /data/cluster-key /data/database-password /data/redis-password');
-  await up();
-  expect(await exec('console', 'cat /secrets/cluster-key')).not.toBe(key);
-  await visit().findTraces();
-  const nodes = () => exec('redis-1', `${redis} -h redis-1 cluster nodes | grep -c '127.26.2.* connected'`);
-  await expect.poll(nodes, patiently).toBe('6\n');
-});
-
-it('goes on after a replica is promoted by hand, and takes the old primary back as a replica', async () => {
-  await compose(['stop', 'postgres-1']);
-  const positions = ['postgres-2', 'postgres-3'].map(async (node) => {
-    return { node, at: Number(await sql(node, "SELECT pg_last_wal_receive_lsn() - '0/0'")) };
-  });
-  const [{ node = '' } = {}] = (await Promise.all(positions)).sort((a, b) => b.at - a.at);
-  await sql(node, 'SELECT pg_promote()');
-  await oneOff('postgres-1', 'rm -r "$PGDATA"');
-  await up();
-  await expect.poll(() => sql(node, 'SELECT count(*) FROM pg_stat_replication'), patiently).toBe('2\n');
-  await visit().join('dora');
-  await visit().findTraces();
-});
-
-it('the deployment is restored from a backup after all volumes are lost', async () => {
-  const script =
-    'PGPASSWORD=$(cat /secrets/postgres-password) pg_basebackup -d "$PRIMARY" -D - -Ft -X fetch -c fast';
-  const database = await compose(['exec', '-T', 'postgres-1', 'bash', '-euc', script]);
-  const stores = services.map(([name]) => name).filter((name) => /^(secrets|kvs|toystore-[co])/.test(name));
-  await compose(['stop', ...stores]);
-  const copies = new Map<string, Buffer>();
-  for (const name of stores) copies.set(name, await oneOff(name, 'tar c -C /data .'));
-  await compose(['down', '-v']);
-
-  for (const [name, copy] of copies) await oneOff(name, 'tar x -C /data', copy);
-  await oneOff('postgres-1', 'mkdir -m 700 "$PGDATA" && tar x -C "$PGDATA"', database);
-  await up();
-  await visit().findTraces();
-  await visit().join('emil');
 });

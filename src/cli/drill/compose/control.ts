@@ -16,7 +16,7 @@ const commands: Partial<Record<Action, readonly string[]>> = {
 };
 
 /**
- * Does for a drill what `up` does, through `docker compose`. Each instance is the Compose service of its name.
+ * Does for a drill what `up` does, through `docker compose`. An instance is the Compose service of its name.
  * Docker's restart policy ignores a container that was killed by a user, so healing starts it.
  */
 export function composeControl(compose: DockerCompose, rows: readonly DrilledProcess[]): DrillControl {

@@ -5,9 +5,10 @@ import { fixture, TestFolder, waitMs } from '../../testing/harness.ts';
 
 // src/operations/deploy/bridge.soak.ts runs the drills with the real Docker Compose.
 
+const topology = new URL('../../../operations/topology/index.ts', import.meta.url);
 const config = `
   import { writeFileSync } from 'node:fs';
-  import { defineConfig, defineSystem } from '${new URL('../../../operations/topology/index.ts', import.meta.url)}';
+  import { defineConfig, defineSystem } from '${topology}';
   const startClients = async ({ addressesOf, record }) => {
     console.log('A line of the clients.');
     const timer = setInterval(() => record({ client: 'ada', startMs: performance.now() - 300 }), 50);

@@ -37,8 +37,8 @@ export class Visit {
 
   async join(username: string, type = 'customer'): Promise<User> {
     const names = { first_name: username, last_name: 'Doe', user_type: type };
-    await this.#must('POST', '/authen/authen/signup', { ...account(username), ...names });
-    return this.#signIn(username);
+    await this.must('POST', '/authen/authen/signup', { ...account(username), ...names });
+    return this.signIn(username);
   }
 
   /** Signs up, chats, books, deletes an account, stores a key and buys a toy. */
@@ -46,28 +46,28 @@ export class Visit {
     await this.#untilServing();
     const [anna, carl] = [await this.join('anna'), await this.join('carl')];
     const ben = await this.join('ben', 'employee');
-    await this.#must('POST', `/chat/chats/start?employee_id=${ben.id}`, undefined, carl);
-    const started = await this.#must('POST', `/chat/chats/start?employee_id=${ben.id}`, undefined, anna);
+    await this.must('POST', `/chat/chats/start?employee_id=${ben.id}`, undefined, carl);
+    const started = await this.must('POST', `/chat/chats/start?employee_id=${ben.id}`, undefined, anna);
     await this.#talk(started.connect_url, [anna, ben]);
     const days = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'].map((day) => [
       day,
       [['00:00', '24:00']],
     ]);
     const hours = { time_zone: 'UTC', slot_minutes: 60, price: 15, week: Object.fromEntries(days) };
-    await this.#must('PUT', '/booking/hours', hours, ben);
+    await this.must('PUT', '/booking/hours', hours, ben);
     const startsAt = `${new Date(Date.now() + 3 * 86_400_000).toISOString().slice(0, 10)}T10:00:00.000Z`;
-    await this.#must('POST', '/booking/appointments', { employee_id: ben.id, starts_at: startsAt }, anna);
-    await this.#must('DELETE', `/accounts/${carl.id}`, undefined, carl);
-    await this.#must('PUT', '/kvs-service/kvs/greeting', { value: 'hello', copies: 3 });
-    await this.#must('POST', '/toystore/orders', { name: 'Tux', quantity: 1 });
-    await this.#must('GET', '/echo-b/call-echo?msg=hi');
-    expect(await this.#must('GET', '/barbershop/')).toContain('<script');
+    await this.must('POST', '/booking/appointments', { employee_id: ben.id, starts_at: startsAt }, anna);
+    await this.must('DELETE', `/accounts/${carl.id}`, undefined, carl);
+    await this.must('PUT', '/kvs-service/kvs/greeting', { value: 'hello', copies: 3 });
+    await this.must('POST', '/toystore/orders', { name: 'Tux', quantity: 1 });
+    await this.must('GET', '/echo-b/call-echo?msg=hi');
+    expect(await this.must('GET', '/barbershop/')).toContain('<script');
   }
 
   async findTraces(): Promise<void> {
     await this.#untilServing();
-    const ben = await this.#signIn('ben');
-    const get = (path: string) => this.#must('GET', path, undefined, ben);
+    const ben = await this.signIn('ben');
+    const get = (path: string) => this.must('GET', path, undefined, ben);
     await expect.poll(() => get('/chat/chats/list/my'), patiently).toHaveLength(1);
     const [chat] = await get('/chat/chats/list/my');
     expect(await get(`/chat/chats/messages?id=${chat.id}`)).toContainEqual(
@@ -98,17 +98,17 @@ export class Visit {
 
   async #untilServing(): Promise<void> {
     for (const service of ['authen', 'chat', 'kvs-service', 'toystore', 'echo-a', 'echo-b']) {
-      await expect.poll(() => this.#must('GET', `/${service}/health`), patiently).toBeDefined();
+      await expect.poll(() => this.must('GET', `/${service}/health`), patiently).toBeDefined();
     }
-    await expect.poll(() => this.#must('GET', '/booking/utilities/status'), patiently).toBeDefined();
+    await expect.poll(() => this.must('GET', '/booking/utilities/status'), patiently).toBeDefined();
   }
 
-  async #signIn(username: string): Promise<User> {
-    const { user_id: id, token } = await this.#must('POST', '/authen/authen/signin', account(username));
+  async signIn(username: string): Promise<User> {
+    const { user_id: id, token } = await this.must('POST', '/authen/authen/signin', account(username));
     return { id, headers: { authorization: `Bearer ${token}` } };
   }
 
-  async #must(...request: Parameters<Visit['ask']>): Promise<Body> {
+  async must(...request: Parameters<Visit['ask']>): Promise<Body> {
     const { status, body } = await this.ask(...request);
     expect(status, `${request[0]} ${request[1]}: ${JSON.stringify(body)}`).toBeLessThan(300);
     return body;
