@@ -34,6 +34,11 @@ const schema = z.object({
 
 export type Manifest = z.infer<typeof schema>;
 
+export interface Contents extends Manifest {
+  /** The major version of the PostgreSQL whose base backup is a store. */
+  readonly postgresVersion: string | undefined;
+}
+
 /** Consumes the entries of one store. Their paths are relative to it. */
 export type StoreReader = (store: string, entries: AsyncIterable<Entry>) => Promise<void>;
 
@@ -61,11 +66,16 @@ export async function writeArchive(
 }
 
 /** Reads the whole archive. Throws `invalid_argument` with a sentence about `name` unless it is intact. */
-export async function verifyArchive(file: FileHandle, name: string): Promise<Manifest> {
+export async function verifyArchive(file: FileHandle, name: string): Promise<Contents> {
+  let postgresVersion: string | undefined;
   try {
-    return await readArchive(file, async (_, stored) => {
-      for await (const { body } of stored) for await (const _ of body ?? []);
+    const manifest = await readArchive(file, async (_, stored) => {
+      for await (const { path, body } of stored) {
+        for await (const chunk of body ?? [])
+          if (path === 'PG_VERSION') postgresVersion = Buffer.from(chunk).toString().trim();
+      }
     });
+    return { ...manifest, postgresVersion };
   } catch (error) {
     const isCut = (error as NodeJS.ErrnoException).code === 'Z_BUF_ERROR';
     const damage = isCut ? 'is truncated' : `is corrupt (${describeError(error)})`;

@@ -25,3 +25,12 @@ it('finds outside databases in the config, in the Compose file and at the gatewa
   );
   expect(site.elsewhere).toEqual(['config-1', 'file-1', 'gateway']);
 });
+
+it('refuses a backup of another major version of PostgreSQL', async () => {
+  const config = JSON.stringify({ name: 'shop', services: { secrets: {}, 'postgres-1': {} } });
+  const run = async (command) => (command === 'config' ? config : 'postgres (PostgreSQL) 17.6\n');
+  const site = await ComposeSite.open({ run }, []);
+  const plan = (postgresVersion) => site.planRestore({ stores: ['postgres-1'], postgresVersion });
+  await expect(plan('15')).rejects.toThrow('The backup is of PostgreSQL 15, and the stack has 17.');
+  await expect(plan('17')).resolves.toMatchObject({ hasData: false });
+});

@@ -3,7 +3,7 @@ import { entries } from 'tar';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
 import type { DockerCompose } from '../compose/docker.ts';
-import type { StoreReader } from './archive.ts';
+import type { Contents, StoreReader } from './archive.ts';
 import { type Entry, entryOf, packed } from './entries.ts';
 import type { BackupPlan, RestorePlan, Site } from './site.ts';
 
@@ -124,7 +124,7 @@ export class ComposeSite implements Site {
     };
   }
 
-  async planRestore(stores: readonly string[]): Promise<RestorePlan> {
+  async planRestore({ stores, postgresVersion }: Contents): Promise<RestorePlan> {
     const unknown = stores.filter((store) => !this.#stores.includes(store));
     if (unknown.length > 0) {
       const text = `The backup has data of ${unknown.join(', ')}, for which ${this.name} has no volume.`;
@@ -135,6 +135,13 @@ export class ComposeSite implements Site {
     // An image that cannot be had must fail before the data is deleted.
     const engines = [isPostgres, isRedis].flatMap((isKind) => this.#containers.find(isKind) ?? []);
     for (const container of engines) await this.#run(container, 'true');
+    if (stores.includes(postgres)) {
+      const [, major] = /\(PostgreSQL\) (\d+)/.exec(await this.#run(postgres, 'postgres -V')) ?? [];
+      if (major !== postgresVersion) {
+        const text = `The backup is of PostgreSQL ${postgresVersion}, and the stack has ${major}.`;
+        throw new HoldfastError('failed_precondition', `${text} Set the image in compose.override.yaml.`);
+      }
+    }
     return { hasData, replace: (read) => this.#replace(read) };
   }
 

@@ -1,5 +1,5 @@
 import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
-import type { Manifest, StoreReader } from './archive.ts';
+import type { Contents, Manifest, StoreReader } from './archive.ts';
 import type { Entry } from './entries.ts';
 import type { Pause } from './pause.ts';
 
@@ -12,7 +12,7 @@ export interface Site extends Pick<Manifest, 'kind' | 'project' | 'services'> {
   /** Throws a `HoldfastError` if it cannot be backed up now. It stops nothing. */
   planBackup(): Promise<BackupPlan>;
   /** Throws a `HoldfastError` if these stores cannot be restored here now. It deletes nothing. */
-  planRestore(stores: readonly string[]): Promise<RestorePlan>;
+  planRestore(contents: Contents): Promise<RestorePlan>;
 }
 
 export interface BackupPlan {

@@ -1,11 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import {
   existsSync,
+  lstatSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   renameSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, resolve, sep } from 'node:path';
@@ -20,7 +22,7 @@ import { type ControlClient, findRunning } from '../up/driver/control-client.ts'
 import { makeDataFolder, refuseHalfRestored, restoreMarkerOf } from '../up/driver/data-folder.ts';
 import { factsOf } from '../up/driver/processes.ts';
 import { claimFolder, releaseFolder } from '../up/driver/run-file.ts';
-import type { StoreReader } from './archive.ts';
+import type { Contents, StoreReader } from './archive.ts';
 import { readTree, syncFolder, writeTree } from './files.ts';
 import { type BackupPlan, databaseUsersOf, type RestorePlan, type Site } from './site.ts';
 
@@ -111,12 +113,22 @@ export class UpSite implements Site {
     };
   }
 
-  async planRestore(stores: readonly string[]): Promise<RestorePlan> {
+  async planRestore({ stores }: Contents): Promise<RestorePlan> {
     const unknown = stores.find((store) => !upStores.includes(store));
     if (unknown !== undefined) {
       throw new HoldfastError(
         'invalid_argument',
         `The backup has a store ${unknown}, which up does not use.`,
+      );
+    }
+    const paths = upStores.flatMap((store) =>
+      this.#namesIn(store).map((name) => join(this.#folder, store, name)),
+    );
+    const mounted = paths.find((path) => lstatSync(path).dev !== statSync(dirname(path)).dev);
+    if (mounted !== undefined) {
+      throw new HoldfastError(
+        'failed_precondition',
+        `${mounted} is a mount point, which cannot be replaced.`,
       );
     }
     if ((await this.#findOrClaim()) !== undefined) {

@@ -28,7 +28,7 @@ export const run: RunCommand = async (invocation) => {
     const archive = await open(file);
     const manifest = await verifyArchive(archive, name);
     checkFit(name, manifest, site, options.name);
-    const plan = await site.planRestore(manifest.stores);
+    const plan = await site.planRestore(manifest);
     const backup = `the backup of ${manifest.createdAt}`;
     if (plan.hasData) await confirm(`This replaces all data in ${site.name} with ${backup}.`, invocation);
     isReplacing = true;
