@@ -69,6 +69,7 @@ describe('the four example systems', () => {
     await visit.leaveTraces();
     await visit.findTraces();
     expect(await sql('postgres-1', 'SELECT sync_state FROM pg_stat_replication')).toBe('quorum\nquorum\n');
+    writers = await Writers.open(visit);
   });
 
   it('runs the console, ps, logs, events and transactions without holdfast up', async () => {
@@ -83,7 +84,6 @@ describe('the four example systems', () => {
   });
 
   it(`loses no write when all containers restart in random order (SEED=${seed})`, async () => {
-    writers = await Writers.open(visit);
     writers.start();
     const random = new Prng(seed);
     const draw = (names: string[]) => names.splice(random.below(names.length), 1);

@@ -7,6 +7,7 @@ import { patiently, type Visit } from './visit.ts';
 type Writer = (count: number) => Promise<() => Promise<void>>;
 
 const restMs = 500;
+const readers = 6;
 
 /** Steady writes to kvs, the toy store and the barbershop through the gateway, with their results. */
 export class Writers {
@@ -81,6 +82,10 @@ export class Writers {
 
   /** Reads every acknowledged write back. A replica may lag, so each has some time. */
   async verify(): Promise<void> {
-    for (const { check } of [...this.acknowledged]) await vi.waitFor(check, patiently);
+    const queue = [...this.acknowledged].values();
+    const read = async (): Promise<void> => {
+      for (const { check } of queue) await vi.waitFor(check, patiently);
+    };
+    await Promise.all(Array.from({ length: readers }, read));
   }
 }
