@@ -156,9 +156,11 @@ describe('JSON lines', () => {
       fc.property(fc.string({ unit: 'binary' }), fc.jsonValue(), (msg, other) => {
         lines.length = 0;
         log.error({ msg, other });
-        expect(lines.join('')).toMatch(/^\{.*\}\n$/);
+        // U+2028 and U+2029 end a line for a regular expression's dot, but not in JSON Lines.
+        expect(lines.join('')).toMatch(/^\{[^\r\n]*\}\n$/);
         expect(JSON.parse(lines.join('')).msg).toBe(msg.toWellFormed() === msg ? msg : expect.any(String));
       }),
+      { examples: [['\u2028', '\r\n']] },
     );
   });
 });
