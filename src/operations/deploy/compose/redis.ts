@@ -12,7 +12,7 @@ import {
 export const clusterNodes = [1, 2, 3, 4, 5, 6].map((number) => `redis-${number}`);
 export const registryNode = 'registry-redis';
 
-/** Whoever can write to the registry's Redis can register as any service, so it has its own password. */
+/** Write access to the registry's Redis allows registering as any service, so it has its own password. */
 export const redisPassword = (nodes: readonly string[]): string =>
   nodes.includes(registryNode) ? 'registry-redis-password' : 'redis-password';
 
