@@ -59,7 +59,8 @@ it(
   'unpauses the container and removes the test data when Ctrl-C reaches its process group',
   async () => {
     const cli = drill('pause');
-    await cli.sees(/hangs: web-1/);
+    // The drill announces the fault before it pauses the container.
+    await expect.poll(() => read('containers.json'), { timeout: waitMs, interval: 10 }).toContain('paused');
     process.kill(-cli.pid, 'SIGINT');
     expect((await cli.exit).code).toBe(1);
     expect(cli.err).toBe('All faults are removed. There is no verdict.\n');
