@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import type { ServiceDefinition } from '../define.ts';
 import { OtlpSink } from '../testing/otlp-sink.ts';
+import { freePort } from '../testing/ports.ts';
 import { type ServiceUnderTest, startUnderTest } from '../testing/service-under-test.ts';
 
 let sink: OtlpSink;
@@ -55,6 +56,19 @@ describe('traces', () => {
     expect(slow?.status).toBeUndefined();
     expect(repeated?.attributes).toMatchObject({ 'url.path': '/fine/2', 'holdfast.attempt': 2 });
     expect(JSON.stringify(sink.spans)).not.toContain('secret');
+  });
+
+  it('an attempt that never connects has a valid span id', async () => {
+    const closed = `http://127.0.0.1:${await freePort()}`;
+    const subject = await start({
+      addresses: () => ({ gone: closed }),
+      http: (app, { calls }) => void app.get('/call', () => calls.request('gone', { path: '/' })),
+    });
+    expect(await ask(subject, '/call')).toBe(503);
+    await subject.service.drain();
+    const ids = sink.spans.filter(({ name }) => name === 'GET gone').map(({ spanId }) => spanId);
+    expect(ids).not.toEqual([]);
+    for (const id of ids) expect(id).toMatch(/^(?!0+$)[0-9a-f]{16}$/);
   });
 
   it('traces follow the sampling decision of the caller', async () => {

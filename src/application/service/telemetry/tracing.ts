@@ -133,7 +133,12 @@ export class Tracing {
       : callSpan(call, { traceId, spanId: context.newSpanId(), parent, offsetMs });
     if (around !== undefined) this.#addSpan(() => around);
     const place = { traceId, parent: around?.spanId ?? parent, offsetMs };
-    for (const attempt of call.ended) this.#addSpan(() => attemptSpan(attempt, place));
+    for (const attempt of call.ended) {
+      // An attempt that never connected has sent no span id.
+      this.#addSpan(() =>
+        attemptSpan({ ...attempt, spanId: attempt.spanId || context.newSpanId() }, place),
+      );
+    }
   }
 }
 
