@@ -25,7 +25,8 @@ export function readKeyFile(path: string): Keys {
   try {
     const lines = readFileSync(path, 'utf8').split(/[\r\n]/);
     const [first, ...others] = lines.map((line) => line.trim()).filter((line) => /^[^#]/.test(line));
-    if (first !== undefined && [first, ...others].every(isClusterKey)) return [first, ...others];
+    if (first === undefined) throw new Error('it has no key');
+    if ([first, ...others].every(isClusterKey)) return [first, ...others];
     throw new Error('each line must be a key of at most 512 printable ASCII characters without spaces');
   } catch (error) {
     throw new HoldfastError('invalid_argument', `${path} cannot be used: ${describeError(error)}.`);
