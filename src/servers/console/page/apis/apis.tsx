@@ -6,6 +6,7 @@ import { useBeat } from '../live/use-beat.ts';
 import { useResponse } from '../live/use-response.ts';
 import { count, duration } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
+import { Table } from '../parts/table.tsx';
 import { SendRequest } from './send-request.tsx';
 
 /** The names of the services that have a typed API or events. */
@@ -39,7 +40,7 @@ function Contract({ service }: { readonly service: string }) {
     log?.subscribers.map(({ consumer, lag, lagMs }) => [consumer, count(lag), duration(lagMs)]) ?? [];
   return (
     <>
-      <Table
+      <Listing
         title={`${service}: operations`}
         columns={['Operation', 'Route', 'Access', 'Token', 'Retryable', 'Errors', 'Summary']}
         rows={operations.map(({ name, method, path, isPublic, auth, isRetryable, errors, summary }) => [
@@ -54,13 +55,13 @@ function Contract({ service }: { readonly service: string }) {
       />
       <SendRequest service={service} operations={operations} />
       {log !== undefined && (
-        <Table
+        <Listing
           title={`${service}: events (${log.names.join(', ')}), ${count(log.head)} published`}
           columns={['Consumer', 'Backlog', 'Lag']}
           rows={readers.length > 0 ? readers : [['no consumer', '–', '–']]}
         />
       )}
-      <Table
+      <Listing
         title={`${service}: consumers`}
         columns={['Consumer', 'Source', 'Retrying', 'Waiting', 'Dead letters']}
         rows={consumers.map((each) => [
@@ -69,7 +70,7 @@ function Contract({ service }: { readonly service: string }) {
           ...[each.retrying, each.waiting, each.dead].map((n) => count(n)),
         ])}
       />
-      <Table
+      <Listing
         title={`${service}: dead letters`}
         columns={['Id', 'Consumer', 'Event', 'Key', 'Attempts', 'Error']}
         rows={consumers.flatMap(({ name: consumer, deadLetters }) =>
@@ -87,41 +88,28 @@ function Contract({ service }: { readonly service: string }) {
   );
 }
 
-interface TableProps {
+interface ListingProps {
   readonly title: string;
   readonly columns: readonly string[];
   /** The first cell identifies its row. */
   readonly rows: readonly (readonly string[])[];
 }
 
-function Table({ title, columns, rows }: TableProps) {
+function Listing({ title, columns, rows }: ListingProps) {
   if (rows.length === 0) return null;
   return (
     <section className="replicas" data-numeric={columns.includes('Backlog') || undefined}>
       <h2>{title}</h2>
-      <div className="wide">
-        <table>
-          <thead>
-            <tr>
-              {columns.map((column) => (
-                <th key={column} scope="col">
-                  {column}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {rows.map(([first, ...rest]) => (
-              <tr key={first}>
-                <th scope="row">{first}</th>
-                {columns.slice(1).map((column, index) => (
-                  <td key={column}>{rest[index]}</td>
-                ))}
-              </tr>
+      <Table columns={columns}>
+        {rows.map(([first, ...rest]) => (
+          <tr key={first}>
+            <th scope="row">{first}</th>
+            {columns.slice(1).map((column, index) => (
+              <td key={column}>{rest[index]}</td>
             ))}
-          </tbody>
-        </table>
-      </div>
+          </tr>
+        ))}
+      </Table>
     </section>
   );
 }

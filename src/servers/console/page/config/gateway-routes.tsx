@@ -1,6 +1,17 @@
 import type { GatewayState, RouteState } from '../../../gateway/state.ts';
 import { clock, duration } from '../parts/format.ts';
+import { Table } from '../parts/table.tsx';
 import { type DiffLine, lineDiff } from './line-diff.ts';
+
+const columns = [
+  'Route',
+  'Service',
+  'Token',
+  'Rate limit',
+  'Max attempts',
+  'Attempt timeout',
+  'Total timeout',
+];
 
 /** Shows the gateway's routes and the result of loading its config file. */
 export function GatewayRoutes({ state: { routes, file } }: { readonly state: GatewayState }) {
@@ -20,32 +31,19 @@ export function GatewayRoutes({ state: { routes, file } }: { readonly state: Gat
       )}
       <section className="wide" aria-label="Active routes">
         <h2>Active routes</h2>
-        <table className="routes">
-          <thead>
-            <tr>
-              <th scope="col">Route</th>
-              <th scope="col">Service</th>
-              <th scope="col">Token</th>
-              <th scope="col">Rate limit</th>
-              <th scope="col">Max attempts</th>
-              <th scope="col">Attempt timeout</th>
-              <th scope="col">Total timeout</th>
+        <Table className="routes" columns={columns}>
+          {routes.map((route) => (
+            <tr key={`${route.name} ${route.service}`}>
+              <th scope="row">{route.name}</th>
+              <td>{route.service}</td>
+              <td>{route.auth === 'none' ? '–' : route.auth}</td>
+              <td>{rateText(route.rateLimit)}</td>
+              <td>{route.attemptsMax}</td>
+              <td>{duration(route.attemptTimeoutMs)}</td>
+              <td>{duration(route.timeoutMs)}</td>
             </tr>
-          </thead>
-          <tbody>
-            {routes.map((route) => (
-              <tr key={`${route.name} ${route.service}`}>
-                <th scope="row">{route.name}</th>
-                <td>{route.service}</td>
-                <td>{route.auth === 'none' ? '–' : route.auth}</td>
-                <td>{rateText(route.rateLimit)}</td>
-                <td>{route.attemptsMax}</td>
-                <td>{duration(route.attemptTimeoutMs)}</td>
-                <td>{duration(route.timeoutMs)}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
+          ))}
+        </Table>
       </section>
     </>
   );

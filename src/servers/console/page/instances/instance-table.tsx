@@ -6,6 +6,9 @@ import { useCell } from '../live/cell.ts';
 import { shownMs } from '../live/past.ts';
 import { age, bytes, duration, percent, rate } from '../parts/format.ts';
 import { Dot, healthOf, wordOf } from '../parts/health.tsx';
+import { Table } from '../parts/table.tsx';
+
+const columns = ['Instance', 'State', 'Requests/s', 'Errors', 'p99', 'In flight', 'CPU', 'Memory'];
 
 /** Shows each instance's metrics, its callers' view of it, and its actions. */
 export function InstanceTable({
@@ -18,28 +21,11 @@ export function InstanceTable({
   // Actions apply to the live state only.
   const isLive = useCell(shownMs) === undefined;
   return (
-    <div className="wide">
-      <table className="instances">
-        <thead>
-          <tr>
-            <th scope="col">Instance</th>
-            <th scope="col">State</th>
-            <th scope="col">Requests/s</th>
-            <th scope="col">Errors</th>
-            <th scope="col">p99</th>
-            <th scope="col">In flight</th>
-            <th scope="col">CPU</th>
-            <th scope="col">Memory</th>
-            <th scope="col">{isLive ? 'Actions' : ''}</th>
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map((row) => (
-            <Row key={row.instance} row={row} isLive={isLive} seconds={secondsOf(row, atMs)} />
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table className="instances" columns={[...columns, isLive ? 'Actions' : '']}>
+      {rows.map((row) => (
+        <Row key={row.instance} row={row} isLive={isLive} seconds={secondsOf(row, atMs)} />
+      ))}
+    </Table>
   );
 }
 

@@ -5,10 +5,10 @@ import { notice, showOutcome } from '../live/act.ts';
 import { request } from '../live/request.ts';
 import { useBeat } from '../live/use-beat.ts';
 import { useResponse } from '../live/use-response.ts';
-import { Columns } from '../parts/columns.tsx';
 import { count, dateAndTime, duration } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
+import { Table } from '../parts/table.tsx';
 
 export const hasJobs = (instances: readonly InstanceRow[]): boolean =>
   instances.some(({ protocol }) => Object.keys(protocol).some((name) => name.startsWith('jobs.')));
@@ -52,66 +52,64 @@ interface TableProps {
 
 function Queues({ status: { service, queues }, act }: TableProps) {
   return (
-    <div className="wide">
-      <table className="transactions" aria-label={`Queues of ${service}`}>
-        <Columns names={['Name', 'Delayed', 'Due', 'Running', 'Retrying', 'Dead', 'Age', 'Next run']} />
-        <tbody>
-          {queues.map(({ name, hasHandler, schedule, nextMs, ...queue }) => (
-            <tr key={name}>
-              <th scope="row">{hasHandler ? name : `${name} (no handler)`}</th>
-              <td>{count(queue.delayed)}</td>
-              <td>{count(queue.due)}</td>
-              <td>{count(queue.running)}</td>
-              <td>{count(queue.retrying)}</td>
-              <td data-bad={queue.dead > 0 || undefined}>{count(queue.dead)}</td>
-              <td>{queue.due === 0 ? '–' : duration(queue.ageMs)}</td>
-              {nextMs === undefined ? (
-                <td>–</td>
-              ) : (
-                <td>
-                  {dateAndTime(nextMs)} <code>{schedule}</code>{' '}
-                  <button type="button" onClick={act(name, 'run', `Enqueued ${name}.`)}>
-                    Run now
-                  </button>
-                </td>
-              )}
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table
+      className="transactions"
+      aria-label={`Queues of ${service}`}
+      columns={['Name', 'Delayed', 'Due', 'Running', 'Retrying', 'Dead', 'Age', 'Next run']}
+    >
+      {queues.map(({ name, hasHandler, schedule, nextMs, ...queue }) => (
+        <tr key={name}>
+          <th scope="row">{hasHandler ? name : `${name} (no handler)`}</th>
+          <td>{count(queue.delayed)}</td>
+          <td>{count(queue.due)}</td>
+          <td>{count(queue.running)}</td>
+          <td>{count(queue.retrying)}</td>
+          <td data-bad={queue.dead > 0 || undefined}>{count(queue.dead)}</td>
+          <td>{queue.due === 0 ? '–' : duration(queue.ageMs)}</td>
+          {nextMs === undefined ? (
+            <td>–</td>
+          ) : (
+            <td>
+              {dateAndTime(nextMs)} <code>{schedule}</code>{' '}
+              <button type="button" onClick={act(name, 'run', `Enqueued ${name}.`)}>
+                Run now
+              </button>
+            </td>
+          )}
+        </tr>
+      ))}
+    </Table>
   );
 }
 
 function DeadLetters({ status: { service, deadLetters }, act }: TableProps) {
   return (
-    <div className="wide">
-      <table className="transactions" aria-label={`Dead letters of ${service}`}>
-        <Columns names={['Dead letter', 'Enqueued', 'Failures', 'Error', 'Actions']} />
-        <tbody>
-          {deadLetters.map(({ id, name, enqueuedAtMs, attempts, error, traceId }) => (
-            <tr key={id}>
-              <th scope="row">
-                {name} <code>{id}</code>
-              </th>
-              <td>
-                {dateAndTime(enqueuedAtMs)}{' '}
-                {traceId !== undefined && <Link to={`/requests/${traceId}`}>View trace</Link>}
-              </td>
-              <td>{count(attempts)}</td>
-              <td>{error}</td>
-              <td>
-                <button type="button" onClick={act(id, 'retry', `Retrying ${name}.`)}>
-                  Retry
-                </button>{' '}
-                <button type="button" onClick={act(id, 'cancel', `Discarded ${name}.`)}>
-                  Discard
-                </button>
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table
+      className="transactions"
+      aria-label={`Dead letters of ${service}`}
+      columns={['Dead letter', 'Enqueued', 'Failures', 'Error', 'Actions']}
+    >
+      {deadLetters.map(({ id, name, enqueuedAtMs, attempts, error, traceId }) => (
+        <tr key={id}>
+          <th scope="row">
+            {name} <code>{id}</code>
+          </th>
+          <td>
+            {dateAndTime(enqueuedAtMs)}{' '}
+            {traceId !== undefined && <Link to={`/requests/${traceId}`}>View trace</Link>}
+          </td>
+          <td>{count(attempts)}</td>
+          <td>{error}</td>
+          <td>
+            <button type="button" onClick={act(id, 'retry', `Retrying ${name}.`)}>
+              Retry
+            </button>{' '}
+            <button type="button" onClick={act(id, 'cancel', `Discarded ${name}.`)}>
+              Discard
+            </button>
+          </td>
+        </tr>
+      ))}
+    </Table>
   );
 }

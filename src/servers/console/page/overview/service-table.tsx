@@ -6,7 +6,10 @@ import { duration, percent, rate } from '../parts/format.ts';
 import { Dot, healthOf, wordOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
 import { lineOf } from '../parts/sparkline.ts';
+import { Table } from '../parts/table.tsx';
 import { withParameter } from '../place.ts';
+
+const columns = ['Service', 'Instances', 'Requests/s', 'Errors', 'p50', 'p99', 'Request rate trend'];
 
 /** Lists the services, except the platform's own. Selecting one shows its charts. */
 export function ServiceTable({ shown, chosen }: { readonly shown: Now; readonly chosen: string }) {
@@ -14,57 +17,42 @@ export function ServiceTable({ shown, chosen }: { readonly shown: Now; readonly 
   const instances = Object.values(tables.instances);
   const services = new Set(instances.filter((row) => !isPlatformServer(row)).map(({ service }) => service));
   return (
-    <div className="wide">
-      <table className="services">
-        <thead>
-          <tr>
-            <th scope="col">Service</th>
-            <th scope="col">Instances</th>
-            <th scope="col">Requests/s</th>
-            <th scope="col">Errors</th>
-            <th scope="col">p50</th>
-            <th scope="col">p99</th>
-            <th scope="col">Request rate trend</th>
+    <Table className="services" columns={columns}>
+      {[...services].map((service) => {
+        const row = tables.services[service];
+        return (
+          <tr key={service} data-chosen={service === chosen || undefined}>
+            <th scope="row">
+              <Link to={withParameter('service', service)}>{service}</Link>
+            </th>
+            <td>
+              <Link to={`/instances?service=${service}`} className="dots">
+                {instances
+                  .filter((each) => each.service === service)
+                  .map((each) => {
+                    const health = healthOf(each, atMs);
+                    return (
+                      <span key={each.instance} title={`${each.instance}: ${wordOf(health)}`}>
+                        <Dot health={health} />
+                        <span className="unseen">{`${each.instance} ${wordOf(health)}`}</span>
+                      </span>
+                    );
+                  })}
+              </Link>
+            </td>
+            <td>{rate(row?.perS)}</td>
+            <td data-bad={!!row?.errorsPerS || undefined}>
+              {percent(row ? row.errorsPerS / (row.perS || 1) : 0)}
+            </td>
+            <td>{duration(row?.p50Ms)}</td>
+            <td>{duration(row?.p99Ms)}</td>
+            <td>
+              <Trend service={service} toMs={atMs} />
+            </td>
           </tr>
-        </thead>
-        <tbody>
-          {[...services].map((service) => {
-            const row = tables.services[service];
-            return (
-              <tr key={service} data-chosen={service === chosen || undefined}>
-                <th scope="row">
-                  <Link to={withParameter('service', service)}>{service}</Link>
-                </th>
-                <td>
-                  <Link to={`/instances?service=${service}`} className="dots">
-                    {instances
-                      .filter((each) => each.service === service)
-                      .map((each) => {
-                        const health = healthOf(each, atMs);
-                        return (
-                          <span key={each.instance} title={`${each.instance}: ${wordOf(health)}`}>
-                            <Dot health={health} />
-                            <span className="unseen">{`${each.instance} ${wordOf(health)}`}</span>
-                          </span>
-                        );
-                      })}
-                  </Link>
-                </td>
-                <td>{rate(row?.perS)}</td>
-                <td data-bad={!!row?.errorsPerS || undefined}>
-                  {percent(row ? row.errorsPerS / (row.perS || 1) : 0)}
-                </td>
-                <td>{duration(row?.p50Ms)}</td>
-                <td>{duration(row?.p99Ms)}</td>
-                <td>
-                  <Trend service={service} toMs={atMs} />
-                </td>
-              </tr>
-            );
-          })}
-        </tbody>
-      </table>
-    </div>
+        );
+      })}
+    </Table>
   );
 }
 

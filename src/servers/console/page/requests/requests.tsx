@@ -9,6 +9,7 @@ import { within } from '../logs/filter.ts';
 import { clock, duration } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
+import { Table } from '../parts/table.tsx';
 import { place, queryOf, withParameter } from '../place.ts';
 import { Trace } from './trace.tsx';
 
@@ -34,6 +35,8 @@ function useServices(): readonly string[] {
 }
 
 const slow = { ms: '100', words: 'Slower than 100 ms' };
+
+const columns = ['Request', 'Services', 'Duration', 'Spans', 'Failed spans', 'Time'];
 
 function Latest({ path }: { readonly path: string }) {
   const given = queryOf(path);
@@ -94,34 +97,20 @@ function Latest({ path }: { readonly path: string }) {
         </EmptyState>
       )}
       {traces.length > 0 && (
-        <div className="wide">
-          <table className="traces">
-            <thead>
-              <tr>
-                <th scope="col">Request</th>
-                <th scope="col">Services</th>
-                <th scope="col">Duration</th>
-                <th scope="col">Spans</th>
-                <th scope="col">Failed spans</th>
-                <th scope="col">Time</th>
-              </tr>
-            </thead>
-            <tbody>
-              {traces.map((trace) => (
-                <tr key={trace.traceId}>
-                  <th scope="row">
-                    <Link to={`/requests/${trace.traceId}`}>{trace.name}</Link>
-                  </th>
-                  <td>{trace.services.join(', ')}</td>
-                  <td>{duration(trace.durationMs)}</td>
-                  <td>{trace.spans}</td>
-                  <td data-bad={trace.isFailed || undefined}>{trace.errors}</td>
-                  <td>{clock(trace.startMs)}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Table className="traces" columns={columns}>
+          {traces.map((trace) => (
+            <tr key={trace.traceId}>
+              <th scope="row">
+                <Link to={`/requests/${trace.traceId}`}>{trace.name}</Link>
+              </th>
+              <td>{trace.services.join(', ')}</td>
+              <td>{duration(trace.durationMs)}</td>
+              <td>{trace.spans}</td>
+              <td data-bad={trace.isFailed || undefined}>{trace.errors}</td>
+              <td>{clock(trace.startMs)}</td>
+            </tr>
+          ))}
+        </Table>
       )}
     </>
   );

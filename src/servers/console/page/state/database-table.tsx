@@ -2,10 +2,9 @@ import { limits } from '../limits.ts';
 import type { Now } from '../live/now.ts';
 import { momentsBetween } from '../live/past.ts';
 import { count, duration, percent, rate } from '../parts/format.ts';
+import { Table } from '../parts/table.tsx';
 import { serversOf } from './databases.ts';
 import type { Group } from './replicas.ts';
-
-const titles = ['Server', 'Role', 'Lag', 'Bytes behind', 'Reads/s', 'Share of reads'];
 
 /** The servers of a service's database. */
 export function DatabaseTable({ group, shown }: { readonly group: Group; readonly shown: Now }) {
@@ -16,33 +15,20 @@ export function DatabaseTable({ group, shown }: { readonly group: Group; readonl
   return (
     <section className="replicas">
       <h2>{group.service}: database</h2>
-      <div className="wide">
-        <table>
-          <thead>
-            <tr>
-              {titles.map((title) => (
-                <th key={title} scope="col">
-                  {title}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            {servers.map(({ name, roles, lagMs, lagBytes, reads }) => (
-              <tr key={name}>
-                <th scope="row">{name}</th>
-                <td data-bad={roles.some((role) => role !== 'primary' && role !== 'replica') || undefined}>
-                  {roles.join(', ')}
-                </td>
-                <td data-bad={(lagMs ?? 0) >= limits.databaseLagMs || undefined}>{duration(lagMs)}</td>
-                <td>{lagBytes === undefined ? '–' : count(lagBytes)}</td>
-                <td>{seconds === 0 ? '–' : rate(reads / seconds)}</td>
-                <td>{total === 0 ? '–' : percent(reads / total)}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <Table columns={['Server', 'Role', 'Lag', 'Bytes behind', 'Reads/s', 'Share of reads']}>
+        {servers.map(({ name, roles, lagMs, lagBytes, reads }) => (
+          <tr key={name}>
+            <th scope="row">{name}</th>
+            <td data-bad={roles.some((role) => role !== 'primary' && role !== 'replica') || undefined}>
+              {roles.join(', ')}
+            </td>
+            <td data-bad={(lagMs ?? 0) >= limits.databaseLagMs || undefined}>{duration(lagMs)}</td>
+            <td>{lagBytes === undefined ? '–' : count(lagBytes)}</td>
+            <td>{seconds === 0 ? '–' : rate(reads / seconds)}</td>
+            <td>{total === 0 ? '–' : percent(reads / total)}</td>
+          </tr>
+        ))}
+      </Table>
     </section>
   );
 }

@@ -5,6 +5,7 @@ import { useBeat } from '../live/use-beat.ts';
 import { useResponse } from '../live/use-response.ts';
 import { clock } from '../parts/format.ts';
 import { SearchBox } from '../parts/search-box.tsx';
+import { Table } from '../parts/table.tsx';
 import { place, queryOf } from '../place.ts';
 
 /** Shows each replica's current value for a key. */
@@ -36,33 +37,20 @@ function Versions({ service, name }: { readonly service: string; readonly name: 
   );
   const [latest] = versions.toSorted((one, other) => other.writtenMs - one.writtenMs);
   return (
-    <div className="wide">
-      <table className="versions">
-        <thead>
-          <tr>
-            <th scope="col">Replica</th>
-            <th scope="col">Value</th>
-            <th scope="col">Written</th>
-            <th scope="col">Version</th>
+    <Table className="versions" columns={['Replica', 'Value', 'Written', 'Version']}>
+      {replicas.map(([instance, replica]) => {
+        const version = typeof replica === 'string' ? undefined : replica.version;
+        const isOld = version !== undefined && latest !== undefined && nameOf(version) !== nameOf(latest);
+        return (
+          <tr key={instance}>
+            <th scope="row">{instance}</th>
+            <td>{typeof replica === 'string' ? replica : <Value version={replica.version} />}</td>
+            <td>{version ? clock(version.writtenMs) : '–'}</td>
+            <td data-bad={isOld || undefined}>{version ? nameOf(version) : '–'}</td>
           </tr>
-        </thead>
-        <tbody>
-          {replicas.map(([instance, replica]) => {
-            const version = typeof replica === 'string' ? undefined : replica.version;
-            const isOld =
-              version !== undefined && latest !== undefined && nameOf(version) !== nameOf(latest);
-            return (
-              <tr key={instance}>
-                <th scope="row">{instance}</th>
-                <td>{typeof replica === 'string' ? replica : <Value version={replica.version} />}</td>
-                <td>{version ? clock(version.writtenMs) : '–'}</td>
-                <td data-bad={isOld || undefined}>{version ? nameOf(version) : '–'}</td>
-              </tr>
-            );
-          })}
-        </tbody>
-      </table>
-    </div>
+        );
+      })}
+    </Table>
   );
 }
 

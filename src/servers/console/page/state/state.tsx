@@ -7,6 +7,7 @@ import { Chart } from '../parts/chart.tsx';
 import { count } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Dot, healthOf } from '../parts/health.tsx';
+import { Table } from '../parts/table.tsx';
 import { DatabaseTable } from './database-table.tsx';
 import { KeyLookup } from './key-lookup.tsx';
 import { byPeer, type Group, groupsOf, nameOf } from './replicas.ts';
@@ -131,31 +132,17 @@ interface ReplicaTableProps {
 
 function ReplicaTable({ replicas, atMs, columns }: ReplicaTableProps) {
   return (
-    <div className="wide">
-      <table>
-        <thead>
-          <tr>
-            <th scope="col">Replica</th>
-            {columns.map(([title]) => (
-              <th key={title} scope="col">
-                {title}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {replicas.map((replica) => (
-            <tr key={replica.instance}>
-              <th scope="row">
-                <Dot health={healthOf(replica, atMs)} /> {replica.instance}
-              </th>
-              {columns.map(([title, read]) => (
-                <td key={title}>{read(replica)}</td>
-              ))}
-            </tr>
+    <Table columns={['Replica', ...columns.map(([title]) => title)]}>
+      {replicas.map((replica) => (
+        <tr key={replica.instance}>
+          <th scope="row">
+            <Dot health={healthOf(replica, atMs)} /> {replica.instance}
+          </th>
+          {columns.map(([title, read]) => (
+            <td key={title}>{read(replica)}</td>
           ))}
-        </tbody>
-      </table>
-    </div>
+        </tr>
+      ))}
+    </Table>
   );
 }

@@ -7,10 +7,10 @@ import { useCell } from '../live/cell.ts';
 import { request } from '../live/request.ts';
 import { useBeat } from '../live/use-beat.ts';
 import { useResponse } from '../live/use-response.ts';
-import { Columns } from '../parts/columns.tsx';
 import { dateAndTime } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
+import { Table } from '../parts/table.tsx';
 import { goTo, place, queryOf, withParameter } from '../place.ts';
 import { Resolve } from './resolve.tsx';
 
@@ -104,30 +104,29 @@ interface ListProps {
 
 function List({ transactions, chosen, state: filter }: ListProps) {
   return (
-    <div className="wide">
-      <table className="transactions" aria-label="Transactions">
-        <Columns names={['Transaction', 'State', 'Kind', 'Coordinator', 'Started', 'Step']} />
-        <tbody>
-          {transactions.map(({ id, name, state, kind, service, createdMs, steps }) => (
-            <tr key={id} data-chosen={id === chosen || undefined}>
-              <th scope="row">
-                <Link to={`/transactions?${new URLSearchParams({ state: filter, service, id })}`}>
-                  {name} {id.slice(0, 8)}
-                </Link>
-              </th>
-              <td data-bad={state === 'stuck' || undefined}>{state}</td>
-              <td>{kind}</td>
-              <td>{service}</td>
-              <td>{dateAndTime(createdMs)}</td>
-              <td>
-                {steps.find((step) => /^(running|waiting|compensating|prepared)$/.test(step.state))?.name ??
-                  '–'}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table
+      className="transactions"
+      aria-label="Transactions"
+      columns={['Transaction', 'State', 'Kind', 'Coordinator', 'Started', 'Step']}
+    >
+      {transactions.map(({ id, name, state, kind, service, createdMs, steps }) => (
+        <tr key={id} data-chosen={id === chosen || undefined}>
+          <th scope="row">
+            <Link to={`/transactions?${new URLSearchParams({ state: filter, service, id })}`}>
+              {name} {id.slice(0, 8)}
+            </Link>
+          </th>
+          <td data-bad={state === 'stuck' || undefined}>{state}</td>
+          <td>{kind}</td>
+          <td>{service}</td>
+          <td>{dateAndTime(createdMs)}</td>
+          <td>
+            {steps.find((step) => /^(running|waiting|compensating|prepared)$/.test(step.state))?.name ??
+              '–'}
+          </td>
+        </tr>
+      ))}
+    </Table>
   );
 }
 
@@ -196,22 +195,21 @@ function Chosen({ id, service, again, onAction }: ChosenProps) {
         </button>
       </p>
       <Resolutions details={data} {...{ path, onAction }} />
-      <div className="wide">
-        <table className="transactions" aria-label="Steps">
-          <Columns names={['Step', 'State', 'Attempts', 'Compensations', 'Last error']} />
-          <tbody>
-            {steps.map((step) => (
-              <tr key={step.name}>
-                <th scope="row">{step.name}</th>
-                <td>{step.state}</td>
-                <td>{step.attempts}</td>
-                <td>{step.compensationAttempts ?? '–'}</td>
-                <td>{step.error ?? '–'}</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+      <Table
+        className="transactions"
+        aria-label="Steps"
+        columns={['Step', 'State', 'Attempts', 'Compensations', 'Last error']}
+      >
+        {steps.map((step) => (
+          <tr key={step.name}>
+            <th scope="row">{step.name}</th>
+            <td>{step.state}</td>
+            <td>{step.attempts}</td>
+            <td>{step.compensationAttempts ?? '–'}</td>
+            <td>{step.error ?? '–'}</td>
+          </tr>
+        ))}
+      </Table>
     </section>
   );
 }
