@@ -96,7 +96,7 @@ describe('point labels', () => {
     return textsIn(svg, linesIn(svg)[0]?.[place]?.x ?? 0);
   };
 
-  it('point labels are shown for every point, even where points overlap', () => {
+  it('are shown for every point, even where points overlap', () => {
     expect(
       labelsAt(0, [
         [100, 100],
@@ -111,7 +111,7 @@ describe('point labels', () => {
     ).toEqual(['100', '101']);
   });
 
-  it('point labels show equal values only once', () => {
+  it('show equal values only once', () => {
     expect(
       labelsAt(1, [
         [0, 46],
@@ -120,7 +120,7 @@ describe('point labels', () => {
     ).toEqual(['46']);
   });
 
-  it('point labels do not overlap when values are close', () => {
+  it('do not overlap when values are close', () => {
     const svg = drawLineChart(
       chart([
         [0, 100],

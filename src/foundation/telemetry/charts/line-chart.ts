@@ -1,21 +1,18 @@
-import { tickStep, written } from './scale.ts';
+import { formatNumber, tickStep } from './scale.ts';
 import { legend, line, mark, styleOf } from './series.ts';
-import { type Box, ink, picture, round, text, width } from './svg.ts';
+import { type Box, gridLine, marginLeft, type Picture, picture, round, text, width } from './svg.ts';
 
 /**
  * Line charts as SVG: rows of panels, with one panel per varied parameter. Positions on the x axis are evenly
  * spaced, whatever their values. @internal
  */
-export interface LineChart {
-  readonly title: string;
-  /** Alternative text for screen readers. */
-  readonly description: string;
+export interface LineChart extends Picture {
   readonly rows: readonly ChartRow[];
 }
 
 /** @internal */
 export interface ChartRow {
-  /** With its unit. */
+  /** The label of the y axis, with its unit. */
   readonly yLabel: string;
   readonly series: readonly string[];
   /** One y axis for all panels, so that they can be compared; else each has its own. */
@@ -25,11 +22,11 @@ export interface ChartRow {
 
 /** @internal */
 export interface ChartPanel {
-  /** Above the panel. */
+  /** The title is drawn above the panel. */
   readonly title?: string | undefined;
   readonly xLabel: string;
   readonly places: readonly string[];
-  /** By series, then by place; NaN where nothing was measured. */
+  /** The values by series, then by x position; NaN where nothing was measured. */
   readonly values: readonly (readonly number[])[];
 }
 
@@ -37,7 +34,7 @@ const panelHeight = 190;
 const rowHeight = 268;
 const titleHeight = 18;
 const headHeight = 44;
-const margin = { left: 62, between: 50, right: 22, legend: 28 } as const;
+const margin = { left: marginLeft, between: 50, right: 22, legend: 28 } as const;
 const labelHeight = 12;
 /** Between a point and its label. */
 const labelGap = 8;
@@ -50,7 +47,7 @@ export function drawLineChart({ title, description, rows }: LineChart): string {
     lines.push(...drawRow(row, top, above));
     top += rowHeight + above;
   }
-  return picture({ title, description, height: top }, lines);
+  return picture({ title, description }, top, lines);
 }
 
 function drawRow({ yLabel, series, hasOneScale, panels }: ChartRow, top: number, above: number): string[] {
@@ -58,10 +55,7 @@ function drawRow({ yLabel, series, hasOneScale, panels }: ChartRow, top: number,
   const panelWidth = (width - margin.left - margin.right - gaps) / panels.length;
   const maxOf = ({ values }: ChartPanel): number => Math.max(0, ...values.flat().filter(Number.isFinite));
   const most = Math.max(...panels.map(maxOf));
-  const lines = [
-    text(margin.left, top + 12, yLabel, 'font-weight="600"'),
-    ...legend(series, margin.left + 24 + yLabel.length * 6.4, top, { hasMarks: true }).lines,
-  ];
+  const { lines } = legend(yLabel, series, top, { hasMarks: true });
   for (const [index, panel] of panels.entries()) {
     const left = margin.left + index * (panelWidth + margin.between);
     const box = { left, top: top + margin.legend + above, width: panelWidth, height: panelHeight };
@@ -80,10 +74,7 @@ function drawPanel({ xLabel, places, values }: ChartPanel, box: Box, most: numbe
   const yOf = (value: number): number => bottom - (box.height * value) / end;
   const lines: string[] = [];
   for (let tick = 0; tick <= Math.round(end / step); tick++) {
-    const y = round(yOf(tick * step));
-    const color = tick === 0 ? ink.axis : ink.grid;
-    lines.push(`<path d="M${round(box.left)} ${y}h${round(box.width)}" stroke="${color}"/>`);
-    lines.push(text(box.left - 6, y + 4, written(tick * step), 'text-anchor="end"'));
+    lines.push(...gridLine(box, round(yOf(tick * step)), formatNumber(tick * step), tick === 0));
   }
   for (const [place, label] of places.entries()) {
     lines.push(text(xOf(place), bottom + 16, label, 'text-anchor="middle"'));
@@ -116,12 +107,10 @@ function pointLabels(
   points.sort((one, other) => one.value - other.value);
   const stacks: Stack[] = [];
   for (const { value, index } of points) {
-    const label = { written: written(value), index };
+    const label = { written: formatNumber(value), index };
     const y = yOf(value);
     const last = stacks.at(-1);
-    const endOfLast =
-      last === undefined ? Number.POSITIVE_INFINITY : last.y - last.labels.length * labelHeight;
-    if (last === undefined || y < endOfLast - 2 * labelGap) {
+    if (last === undefined || y < last.y - last.labels.length * labelHeight - 2 * labelGap) {
       stacks.push({ y, labels: [label] });
     } else {
       last.y = y;

@@ -8,7 +8,7 @@ export function tickStep(most: number): number {
 }
 
 /** Formats a number: whole from ten upwards, and with two significant digits below that. */
-export function written(value: number): string {
+export function formatNumber(value: number): string {
   const precision = Math.abs(value) < 10 ? { maximumSignificantDigits: 2 } : { maximumFractionDigits: 0 };
   return value.toLocaleString('en', precision);
 }

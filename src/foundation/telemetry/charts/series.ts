@@ -1,4 +1,4 @@
-import { round, text } from './svg.ts';
+import { marginLeft, round, text } from './svg.ts';
 
 /**
  * Series differ by colour, dash and marker. The colours are from Okabe and Ito's colour-blind-safe palette.
@@ -10,20 +10,16 @@ const styles = [
   { color: '#9b3f7c', dash: '9 3 2 3' },
 ] as const;
 
-export interface SeriesStyle {
-  readonly color: string;
-  readonly dash: string;
-}
+export const styleOf = (series: number) => styles[series % styles.length] ?? styles[0];
 
-export function styleOf(series: number): SeriesStyle {
-  return styles[series % styles.length] as SeriesStyle;
+function strokeOf(series: number): string {
+  const { color, dash } = styleOf(series);
+  return `stroke="${color}" stroke-width="2" stroke-dasharray="${dash}"`;
 }
 
 /** `points` as `x,y x,y`. */
 export function line(series: number, points: string): string {
-  const { color, dash } = styleOf(series);
-  const stroke = `stroke="${color}" stroke-width="2" stroke-dasharray="${dash}"`;
-  return `<polyline points="${points}" fill="none" stroke-linecap="round" ${stroke}/>`;
+  return `<polyline points="${points}" fill="none" stroke-linecap="round" ${strokeOf(series)}/>`;
 }
 
 export function mark(series: number, x: number, y: number): string {
@@ -33,26 +29,21 @@ export function mark(series: number, x: number, y: number): string {
   return `<path d="M${left} ${round(y - 4.5)}l4.5 4.5l-4.5 4.5l-4.5 -4.5z" fill="${color}"/>`;
 }
 
-export interface Legend {
-  readonly lines: readonly string[];
-  /** The x position at which further content may start. */
-  readonly right: number;
-}
-
-/** Draws the series names on one line starting at `left`, with markers if the lines have them. */
+/**
+ * Draws the label of the y axis and the series names on one line, with markers if the lines have them.
+ * `right` is the x position at which further content may start.
+ */
 export function legend(
+  yLabel: string,
   names: readonly string[],
-  start: number,
   top: number,
-  options: { readonly hasMarks: boolean },
-): Legend {
-  const lines: string[] = [];
-  let left = start;
+  options: { hasMarks: boolean },
+) {
+  const lines = [text(marginLeft, top + 12, yLabel, 'font-weight="600"')];
+  let left = marginLeft + 24 + yLabel.length * 6.4;
   for (const [index, name] of names.entries()) {
-    const { color, dash } = styleOf(index);
-    const stroke = `stroke="${color}" stroke-width="2" stroke-dasharray="${dash}"`;
     lines.push(
-      `<path d="M${round(left)} ${top + 8}h26" ${stroke}/>`,
+      `<path d="M${round(left)} ${top + 8}h26" ${strokeOf(index)}/>`,
       ...(options.hasMarks ? [mark(index, left + 13, top + 8)] : []),
       text(left + 32, top + 12, name),
     );

@@ -1,13 +1,13 @@
-/** Pieces of a picture as SVG. It brings its own background, as a page that shows it may be light or dark. */
+/** The parts of an SVG picture. It brings its own background, as the page around it may be light or dark. */
 
 export interface Picture {
   readonly title: string;
   /** Alternative text for screen readers. */
   readonly description: string;
-  readonly height: number;
 }
 
 export const width = 960;
+export const marginLeft = 62;
 
 export const ink = { text: '#24292f', axis: '#5a6168', grid: '#e3e6e9' } as const;
 
@@ -19,14 +19,14 @@ export interface Box {
   readonly height: number;
 }
 
-export function picture({ title, description, height }: Picture, lines: readonly string[]): string {
+export function picture({ title, description }: Picture, height: number, lines: readonly string[]): string {
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" role="img"`,
     '  aria-labelledby="title description" font-family="system-ui, sans-serif" font-size="11">',
     `<title id="title">${escaped(title)}</title>`,
     `<desc id="description">${escaped(description)}</desc>`,
     `<rect width="${width}" height="${height}" rx="8" fill="#ffffff" stroke="#c8ccd0"/>`,
-    text(62, 28, title, 'font-size="15" font-weight="600"'),
+    text(marginLeft, 28, title, 'font-size="15" font-weight="600"'),
     ...lines,
     '</svg>',
     '',
@@ -42,6 +42,14 @@ export function text(
 ): string {
   const place = `x="${round(x)}" y="${round(y)}"`;
   return `<text ${place} fill="${color}" ${attributes}>${escaped(content)}</text>`;
+}
+
+/** Draws a horizontal grid line with its label. The lowest one is the axis. */
+export function gridLine(box: Box, y: number, label: string, isAxis: boolean): string[] {
+  return [
+    `<path d="M${round(box.left)} ${y}h${round(box.width)}" stroke="${isAxis ? ink.axis : ink.grid}"/>`,
+    text(box.left - 6, y + 4, label, 'text-anchor="end"'),
+  ];
 }
 
 export function round(value: number): number {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { written } from './scale.ts';
+import { formatNumber } from './scale.ts';
 import { drawTimeline, type Timeline } from './timeline.ts';
 
 const timeline: Timeline = {
@@ -74,7 +74,7 @@ it('draws a series without points', () => {
 });
 
 it('formats numbers with two significant digits below ten, and whole above', () => {
-  expect([0, 0.05, 0.314, 3.14, 31.4, 3_140].map(written)).toEqual([
+  expect([0, 0.05, 0.314, 3.14, 31.4, 3_140].map(formatNumber)).toEqual([
     '0',
     '0.05',
     '0.31',

@@ -1,20 +1,17 @@
-import { tickStep, written } from './scale.ts';
+import { formatNumber, tickStep } from './scale.ts';
 import { legend, line } from './series.ts';
-import { type Box, ink, picture, round, text, width } from './svg.ts';
+import { type Box, gridLine, ink, marginLeft, type Picture, picture, round, text, width } from './svg.ts';
 
 /**
  * A chart of measurements over time, with event markers. The y axis is logarithmic, because typical and rare
  * values differ a thousandfold. @internal
  */
-export interface Timeline {
-  readonly title: string;
-  /** Alternative text for screen readers. */
-  readonly description: string;
-  /** With its unit. */
+export interface Timeline extends Picture {
+  /** The label of the y axis, with its unit. */
   readonly yLabel: string;
   readonly durationS: number;
   readonly series: readonly TimelineSeries[];
-  /** At most two kinds of them. */
+  /** There may be at most two kinds of events. */
   readonly events: readonly TimelineEvents[];
   /** Phases with different workloads. Each begins where the previous one ends. */
   readonly sections: readonly TimelineSection[];
@@ -23,7 +20,7 @@ export interface Timeline {
 /** @internal */
 export interface TimelineSeries {
   readonly name: string;
-  /** In the order of time; the values are above 0. */
+  /** The points are in time order, and their values are above 0. */
   readonly points: readonly { readonly atS: number; readonly value: number }[];
 }
 
@@ -40,7 +37,7 @@ export interface TimelineSection {
   readonly label: readonly string[];
 }
 
-const box: Box = { left: 62, top: 112, width: width - 62 - 22, height: 190 };
+const box: Box = { left: marginLeft, top: 112, width: width - marginLeft - 22, height: 190 };
 const bottom = box.top + box.height;
 const legendTop = 44;
 const eventColors = ['#c62828', '#8a8f94'] as const;
@@ -52,16 +49,14 @@ const gapShare = 1 / 60;
 const gapSteps = 1.5;
 
 export function drawTimeline(timeline: Timeline): string {
-  const { title, description, yLabel, durationS, series, events, sections } = timeline;
+  const { yLabel, durationS, series, events, sections } = timeline;
   const xOf = (atS: number): number => box.left + (box.width * atS) / durationS;
   const names = series.map(({ name }) => name);
-  const start = box.left + 24 + yLabel.length * 6.4;
-  const { lines, right } = legend(names, start, legendTop, { hasMarks: false });
+  const { lines, right } = legend(yLabel, names, legendTop, { hasMarks: false });
   const powers = powersOf(series);
   const yOf = (value: number): number =>
     bottom - (box.height * (Math.log10(value) - powers.low)) / (powers.high - powers.low);
-  return picture({ title, description, height: bottom + 50 }, [
-    text(box.left, legendTop + 12, yLabel, 'font-weight="600"'),
+  return picture(timeline, bottom + 50, [
     ...lines,
     ...eventLegend(events, right),
     ...valueAxis(powers, yOf),
@@ -122,10 +117,7 @@ function powersOf(series: readonly TimelineSeries[]): Powers {
 function valueAxis({ low, high }: Powers, yOf: (value: number) => number): string[] {
   const lines: string[] = [];
   for (let power = low; power <= high; power++) {
-    const y = round(yOf(10 ** power));
-    const color = power === low ? ink.axis : ink.grid;
-    lines.push(`<path d="M${box.left} ${y}h${box.width}" stroke="${color}"/>`);
-    lines.push(text(box.left - 6, y + 4, written(10 ** power), 'text-anchor="end"'));
+    lines.push(...gridLine(box, round(yOf(10 ** power)), formatNumber(10 ** power), power === low));
   }
   return lines;
 }
@@ -134,7 +126,7 @@ function timeAxis(durationS: number, xOf: (atS: number) => number): string[] {
   const step = tickStep(durationS / 2);
   const lines = [text(box.left + box.width / 2, bottom + 34, 'seconds', 'text-anchor="middle"')];
   for (let tick = 0; tick * step <= durationS * (1 + 1e-9); tick++) {
-    lines.push(text(xOf(tick * step), bottom + 16, written(tick * step), 'text-anchor="middle"'));
+    lines.push(text(xOf(tick * step), bottom + 16, formatNumber(tick * step), 'text-anchor="middle"'));
   }
   return lines;
 }
