@@ -8,8 +8,7 @@ import { limits } from './limits.ts';
 import { readBody } from './otlp/body.ts';
 import { type RawRequest, type Signal, signals } from './otlp/decode.ts';
 import type { Reason } from './refusals.ts';
-import type { Stored, StoreNotice, StoreRequest } from './store/thread.ts';
-import type { Thread } from './thread.ts';
+import type { Stored, StoreThread } from './store/thread.ts';
 
 /** Counters for one signal since the process started. */
 export interface Tally {
@@ -25,11 +24,10 @@ export interface Tally {
 }
 
 export interface IntakeOptions {
-  readonly store: Thread<StoreRequest, StoreNotice>;
+  readonly store: StoreThread;
   readonly clock: Clock;
   readonly forwarder: Forwarder | undefined;
-  /** `limits.waitingBytesMax` by default. */
-  readonly waitingBytesMax?: number | undefined;
+  readonly waitingBytesMax: number;
 }
 
 /** Admits requests up to its capacity, and counts their outcomes. */
@@ -40,19 +38,13 @@ export class Intake {
       { bytes: 0, stored: 0, refused: {}, badRequests: 0, busyRequests: 0 },
     ]),
   ) as Readonly<Record<Signal, Tally>>;
-  readonly #store: Thread<StoreRequest, StoreNotice>;
-  readonly #clock: Clock;
-  readonly #forwarder: Forwarder | undefined;
-  readonly #bytesMax: number;
+  readonly #options: IntakeOptions;
   /** Results by a hash of signal, key and body. A sender retries a request whose response was lost. */
   readonly #results = new Map<string, Promise<Stored>>();
   #bytes = 0;
 
-  constructor({ store, clock, forwarder, waitingBytesMax = limits.waitingBytesMax }: IntakeOptions) {
-    this.#store = store;
-    this.#clock = clock;
-    this.#forwarder = forwarder;
-    this.#bytesMax = waitingBytesMax;
+  constructor(options: IntakeOptions) {
+    this.#options = options;
   }
 
   /** Bytes received so far of requests that are not yet stored. */
@@ -62,7 +54,8 @@ export class Intake {
 
   /** Throws `resource_exhausted` if there is no capacity for another request. */
   admit(signal: Signal): void {
-    if (this.#bytes < this.#bytesMax && this.#store.waiting < limits.waitingMax) return;
+    const { store, waitingBytesMax } = this.#options;
+    if (this.#bytes < waitingBytesMax && store.waiting < limits.waitingMax) return;
     this.tallies[signal].busyRequests += 1;
     throw busy('more telemetry comes in than it can store');
   }
@@ -81,21 +74,18 @@ export class Intake {
         bytes += more;
         this.#bytes += more;
       });
-      return await this.#passOnce({ ...head, body }, key);
+      return await this.#storeOnce({ ...head, body }, key);
     } finally {
       this.#bytes -= bytes;
     }
   }
 
-  #passOnce(parcel: RawRequest, key: string): Promise<Stored> {
-    if (key === '') return this.#pass(parcel);
-    const hash = createHash('sha256')
-      .update(`${parcel.signal}\n${key}\n`)
-      .update(parcel.body)
-      .digest('hex');
+  #storeOnce(raw: RawRequest, key: string): Promise<Stored> {
+    if (key === '') return this.#store(raw);
+    const hash = createHash('sha256').update(`${raw.signal}\n${key}\n`).update(raw.body).digest('hex');
     const known = this.#results.get(hash);
     if (known !== undefined) return known;
-    const result = this.#pass(parcel, hash.slice(0, 32));
+    const result = this.#store(raw, hash.slice(0, 32));
     this.#results.set(hash, result);
     result.catch(() => this.#results.delete(hash));
     const [oldest] = this.#results.keys();
@@ -103,26 +93,27 @@ export class Intake {
     return result;
   }
 
-  async #pass(parcel: RawRequest, key?: string): Promise<Stored> {
-    const { signal, body } = parcel;
+  async #store(raw: RawRequest, key?: string): Promise<Stored> {
+    const { store, clock, forwarder } = this.#options;
+    const { signal, body } = raw;
     const tally = this.tallies[signal];
     tally.bytes += body.length;
     try {
       // A copy is transferred, because Node pools small buffers and the forwarder needs the original.
-      const given = new Uint8Array(body);
-      const stored = await this.#store.ask<Stored>(
-        { kind: 'store', parcel: { ...parcel, body: given }, key, nowMs: this.#clock.wallMs() },
-        [given.buffer],
+      const copy = new Uint8Array(body);
+      const stored = await store.request<Stored>(
+        { kind: 'store', raw: { ...raw, body: copy }, key, nowMs: clock.wallMs() },
+        [copy.buffer],
       );
       tally.stored += stored.stored;
       for (const [reason, count] of stored.refused) {
         tally.refused[reason] = (tally.refused[reason] ?? 0) + count;
       }
-      this.#forwarder?.offer(parcel);
+      forwarder?.offer(raw);
       return stored;
     } catch (error) {
-      const isAway = error instanceof HoldfastError && error.code === 'unavailable';
-      tally[isAway ? 'busyRequests' : 'badRequests'] += 1;
+      const isUnavailable = error instanceof HoldfastError && error.code === 'unavailable';
+      tally[isUnavailable ? 'busyRequests' : 'badRequests'] += 1;
       throw error;
     }
   }

@@ -1,16 +1,8 @@
 import type { Meter } from '../../foundation/telemetry/index.ts';
-import type { Forwarder } from './forward/forwarder.ts';
-import type { Intake } from './intake.ts';
+import type { Tally } from './intake.ts';
 import { signals } from './otlp/decode.ts';
 import type { Shipper } from './shipping/shipper.ts';
-import type { Status } from './status.ts';
-
-interface Parts {
-  readonly intake: Intake;
-  readonly status: Status;
-  readonly forwarder: Forwarder | undefined;
-  readonly shippers: readonly Shipper[];
-}
+import { type StatusParts, statusOf } from './status.ts';
 
 const about = (name: string, unit: string, description: string) => ({
   name: `holdfast.collector.${name}`,
@@ -19,28 +11,23 @@ const about = (name: string, unit: string, description: string) => ({
 });
 
 /** Registers the collector's own metrics, which are the counters of `/v1/status`. */
-export function measureCollector(meter: Meter, { intake, status, forwarder, shippers }: Parts): void {
-  meter.total(
+export function measureCollector(meter: Meter, parts: StatusParts): void {
+  const { intake, lost, forwarder, shippers } = parts;
+  const countOutcomes = (
+    metric: ReturnType<typeof about>,
+    countsOf: (tally: Tally) => Record<string, number>,
+  ) =>
+    meter.total(metric, ['holdfast.signal', 'holdfast.outcome'], (report) => {
+      for (const [signal, tally] of Object.entries(intake.tallies))
+        for (const [outcome, count] of Object.entries(countsOf(tally))) report(count, signal, outcome);
+    });
+  countOutcomes(
     about('records', '{record}', 'Records received, by outcome: stored, or the reason for rejection.'),
-    ['holdfast.signal', 'holdfast.outcome'],
-    (report) => {
-      for (const signal of signals) {
-        const { stored, refused } = intake.tallies[signal];
-        report(stored, signal, 'stored');
-        for (const [reason, count] of Object.entries(refused)) report(count, signal, reason);
-      }
-    },
+    ({ stored, refused }) => ({ stored, ...refused }),
   );
-  meter.total(
+  countOutcomes(
     about('requests.refused', '{request}', 'Rejected requests: invalid ones, and those shed under load.'),
-    ['holdfast.signal', 'holdfast.outcome'],
-    (report) => {
-      for (const signal of signals) {
-        const { badRequests, busyRequests } = intake.tallies[signal];
-        report(badRequests, signal, 'bad');
-        report(busyRequests, signal, 'busy');
-      }
-    },
+    ({ badRequests, busyRequests }) => ({ bad: badRequests, busy: busyRequests }),
   );
   meter.total(
     about('received', 'By', 'Bodies of requests, as they came.'),
@@ -52,7 +39,9 @@ export function measureCollector(meter: Meter, { intake, status, forwarder, ship
   meter.gauge(about('queue', 'By', 'Requests that are not stored yet.'), [], (report) =>
     report(intake.waitingBytes),
   );
-  meter.gauge(about('disk', 'By', 'What is held, indexes included.'), [], (report) => report(status.bytes));
+  meter.gauge(about('disk', 'By', 'What is held, indexes included.'), [], (report) =>
+    report(statusOf(parts).storage.bytes),
+  );
   meter.total(
     about(
       'files.dropped',
@@ -61,7 +50,7 @@ export function measureCollector(meter: Meter, { intake, status, forwarder, ship
     ),
     ['holdfast.outcome'],
     (report) => {
-      for (const [reason, count] of Object.entries(status.lost)) report(count, reason);
+      for (const [reason, count] of Object.entries(lost)) report(count, reason);
     },
   );
   if (shippers.length > 0) measureShipping(meter, shippers);

@@ -9,9 +9,9 @@ import { takePlace } from './place.ts';
 import { addQueries } from './query/routes.ts';
 import type { QueryNotice, QueryRequest } from './query/thread.ts';
 import { collectorSettings } from './settings.ts';
-import { Status } from './status.ts';
+import { statusOf } from './status.ts';
 import type { StoreNotice, StoreOptions, StoreRequest } from './store/thread.ts';
-import type { DropReason } from './store/writer.ts';
+import type { DropReason, WriterEvent } from './store/writer.ts';
 import { TailStreams } from './tail/streams.ts';
 import { Thread } from './thread.ts';
 
@@ -23,7 +23,7 @@ export interface CollectorOptions {
 
 /** Ingests the telemetry of all services, retains it for a while, and serves queries on it. */
 export function collectorService({
-  waitingBytesMax,
+  waitingBytesMax = limits.waitingBytesMax,
   requestTimeoutMs = limits.requestTimeoutMs,
 }: CollectorOptions = {}): ServiceDefinition {
   return defineService({
@@ -49,30 +49,29 @@ export function collectorService({
           return new Shipper(settings, { folder, reader, host, log });
         }),
       );
-      const status = new Status({ folder, bytesMax });
+      const lost = { age: 0, budget: 0, 'full-disk': 0, damaged: 0 };
       const store = new Thread<StoreRequest, StoreNotice>(
         new URL('./store/main.ts', import.meta.url),
         { folder, bytesMax, ageMaxMs, nowMs: clock.wallMs() } satisfies StoreOptions,
-        (news) => {
-          if (news.type === 'tail') {
-            tails.deliver(news);
-            return;
-          }
-          status.note(news);
-          logNews(news, log);
-          if (news.type === 'dropped') for (const shipper of shippers) shipper.dropped(news.endMs);
+        (notice) => {
+          if (notice.type === 'tail') return tails.deliver(notice.tail, notice);
+          lost[notice.type === 'dropped' ? notice.why : 'damaged'] += 1;
+          logWriterEvent(notice, log);
+          if (notice.type !== 'dropped') return;
+          for (const shipper of shippers) shipper.dropped(notice.endMs);
           // The reader may still have the removed file open, and its space is not free until it is closed.
-          if (news.type === 'dropped') void reader.ask({ name: 'refresh', query: undefined });
+          void reader.request({ name: 'refresh' });
         },
         limits.storeHeap,
       );
       const tails = new TailStreams(store, clock, log);
       const forwarder = forward && new Forwarder({ ...forward, host, log });
       const intake = new Intake({ store, clock, forwarder, waitingBytesMax });
-      measureCollector(context.meter, { intake, status, forwarder, shippers });
+      const parts = { folder, bytesMax, lost, intake, forwarder, shippers };
+      measureCollector(context.meter, parts);
       addOtlp(app, intake, context.requireCaller('*'));
       addQueries(app, { reader, tails, clock, requireKey });
-      app.get('/v1/status', { onRequest: requireKey }, () => status.of(intake, forwarder, shippers));
+      app.get('/v1/status', { onRequest: requireKey }, () => statusOf(parts));
       context.onDrain(() => tails.close());
       app.addHook('onClose', async () => {
         await Promise.all(shippers.map((shipper) => shipper.close()));
@@ -89,12 +88,12 @@ const whyDropped: Readonly<Record<DropReason, string>> = {
   'full-disk': 'THE DISK IS FULL',
 };
 
-function logNews(news: Exclude<StoreNotice, { readonly type: 'tail' }>, log: Logger): void {
-  if (news.type === 'dropped') {
-    const until = new Date(news.endMs).toISOString();
-    log.info('telemetry dropped', { until, why: whyDropped[news.why] });
+function logWriterEvent(event: WriterEvent, log: Logger): void {
+  if (event.type === 'dropped') {
+    const until = new Date(event.endMs).toISOString();
+    log.info('telemetry dropped', { until, why: whyDropped[event.why] });
     return;
   }
-  const error = `A file of telemetry cannot be written to any more, another one was begun: ${news.error}`;
-  log.error({ error, startMs: news.startMs });
+  const error = `A file of telemetry cannot be written to any more, another one was begun: ${event.error}`;
+  log.error({ error, startMs: event.startMs });
 }

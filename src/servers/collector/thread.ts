@@ -1,22 +1,18 @@
 import { type ResourceLimits, Worker } from 'node:worker_threads';
-import { type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
 import { HttpProblem } from './errors.ts';
 
 /** A request to a thread. Requests and replies are plain data, and a `Notice` is sent unrequested. */
 export interface ThreadRequest<Input> {
   readonly id: number;
-  readonly ask: Input;
+  readonly input: Input;
 }
 
 export type ThreadReply =
   | { readonly id: number; readonly value: unknown }
   | { readonly id: number; readonly failure: Failure };
 
-export interface Failure {
-  readonly code: ErrorCode;
-  readonly message: string;
-  readonly retryAfterMs: number | undefined;
-}
+type Failure = Pick<HoldfastError, 'code' | 'message' | 'retryAfterMs'>;
 
 /** Serializes an error for the other thread. Anything but a HoldfastError is a bug, and is rethrown. */
 export function failureOf(error: unknown): Failure {
@@ -25,30 +21,25 @@ export function failureOf(error: unknown): Failure {
   return { code, message, retryAfterMs };
 }
 
-interface Waiting {
-  readonly resolve: (value: unknown) => void;
-  readonly reject: (error: Error) => void;
-}
-
 /**
  * The main thread's handle on a worker thread. If the worker fails, so does the process: it is restarted, and
  * all acknowledged data is on disk.
  */
 export class Thread<Input, Notice = never> {
   readonly #worker: Worker;
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
   readonly #ended: Promise<void>;
   #lastId = 0;
 
   constructor(
     main: URL,
     workerData: unknown,
-    onNews: (news: Notice) => void,
+    onNotice: (notice: Notice) => void,
     resourceLimits: ResourceLimits = {},
   ) {
     this.#worker = new Worker(main, { workerData, resourceLimits });
-    this.#worker.on('message', (message: ThreadReply | { readonly news: Notice }) => {
-      if ('news' in message) onNews(message.news);
+    this.#worker.on('message', (message: ThreadReply | { readonly notice: Notice }) => {
+      if ('notice' in message) onNotice(message.notice);
       else this.#settle(message);
     });
     this.#worker.on('error', (error) => {
@@ -62,14 +53,13 @@ export class Thread<Input, Notice = never> {
     return this.#waiting.size;
   }
 
-  /** `give` lists buffers that are transferred to the thread instead of copied. */
-  ask<Value>(ask: Input, give: ArrayBuffer[] = []): Promise<Value> {
-    this.#lastId += 1;
-    const request: ThreadRequest<Input> = { id: this.#lastId, ask };
-    this.#worker.postMessage(request, give);
-    return new Promise((resolve, reject) => {
-      this.#waiting.set(request.id, { resolve: resolve as (value: unknown) => void, reject });
-    });
+  /** `transfer` lists buffers that are transferred to the thread instead of copied. */
+  request<Value>(input: Input, transfer: ArrayBuffer[] = []): Promise<Value> {
+    const request: ThreadRequest<Input> = { id: ++this.#lastId, input };
+    this.#worker.postMessage(request, transfer);
+    const reply = Promise.withResolvers<unknown>();
+    this.#waiting.set(request.id, reply);
+    return reply.promise as Promise<Value>;
   }
 
   /** Lets the thread finish its pending requests and exit. */
@@ -82,11 +72,11 @@ export class Thread<Input, Notice = never> {
     const waiting = this.#waiting.get(reply.id);
     this.#waiting.delete(reply.id);
     if ('value' in reply) waiting?.resolve(reply.value);
-    else waiting?.reject(thrown(reply.failure));
+    else waiting?.reject(errorOf(reply.failure));
   }
 }
 
-function thrown({ code, message, retryAfterMs }: Failure): HoldfastError {
+function errorOf({ code, message, retryAfterMs }: Failure): HoldfastError {
   if (code === 'out_of_range') return new HttpProblem(413, code, message);
   return new HoldfastError(code, message, retryAfterMs === undefined ? {} : { retryAfterMs });
 }

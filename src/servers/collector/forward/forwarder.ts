@@ -12,7 +12,7 @@ export interface ForwarderOptions extends ForwardSettings {
 }
 
 /** Request counts since the process started. */
-export interface ForwardTally {
+interface ForwardTally {
   sent: number;
   /** Evicted by newer requests, because the backend was down or too slow. */
   dropped: number;
@@ -44,9 +44,9 @@ export class Forwarder {
     return this.#waitingBytes;
   }
 
-  offer(parcel: RawRequest): void {
-    this.#waiting.push(parcel);
-    this.#waitingBytes += parcel.body.length;
+  offer(request: RawRequest): void {
+    this.#waiting.push(request);
+    this.#waitingBytes += request.body.length;
     this.#evict();
     this.#send();
   }
@@ -88,25 +88,25 @@ export class Forwarder {
       const next = this.#end.signal.aborted ? undefined : this.#waiting.shift();
       if (next === undefined) return;
       this.#waitingBytes -= next.body.length;
-      const passed = this.#pass(next).then(() => {
-        this.#inFlight.delete(passed);
+      const sending = this.#forward(next).then(() => {
+        this.#inFlight.delete(sending);
         this.#send();
         if (this.#waiting.length + this.#inFlight.size === 0) this.#onIdle?.();
       });
-      this.#inFlight.add(passed);
+      this.#inFlight.add(sending);
     }
   }
 
-  async #pass(parcel: RawRequest): Promise<void> {
+  async #forward(request: RawRequest): Promise<void> {
     try {
-      const response = await this.#post(parcel);
+      const response = await this.#post(request);
       if (response.ok) {
         this.tally.sent += 1;
         if (this.#failures > 0) this.#options.log.info('forwarding goes on');
         this.#failures = 0;
       } else if (retryable.includes(response.status)) {
         this.#retry(
-          parcel,
+          request,
           `it responds with ${response.status}`,
           Number(response.headers.get('retry-after')),
         );
@@ -118,7 +118,7 @@ export class Forwarder {
         });
       }
     } catch (error) {
-      this.#retry(parcel, describeError(error), 0);
+      this.#retry(request, describeError(error), 0);
     }
   }
 
@@ -138,9 +138,9 @@ export class Forwarder {
     return response;
   }
 
-  #retry(parcel: RawRequest, why: string, retryAfterS: number): void {
-    this.#waiting.unshift(parcel);
-    this.#waitingBytes += parcel.body.length;
+  #retry(request: RawRequest, why: string, retryAfterS: number): void {
+    this.#waiting.unshift(request);
+    this.#waitingBytes += request.body.length;
     this.#evict();
     this.#failures += 1;
     const { host, log, endpoint } = this.#options;

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { finished } from 'node:stream';
 
-const roomBytesMin = 64 * 1024;
+const bufferBytesMin = 64 * 1024;
 
 /**
  * Reads a body. `hold` is called before each chunk is kept, and rejects the rest by throwing. All chunks
@@ -9,29 +9,29 @@ const roomBytesMin = 64 * 1024;
  */
 export function readBody(request: IncomingMessage, hold: (bytes: number) => void): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    let room = Buffer.allocUnsafeSlow(roomBytesMin);
+    let buffer = Buffer.allocUnsafeSlow(bufferBytesMin);
     let length = 0;
-    const onData = (piece: Buffer): void => {
+    const onData = (chunk: Buffer): void => {
       try {
-        hold(piece.length);
+        hold(chunk.length);
       } catch (error) {
         request.off('data', onData);
         reject(error);
         return;
       }
-      if (length + piece.length > room.length) {
-        const larger = Buffer.allocUnsafeSlow(Math.max(2 * room.length, length + piece.length));
-        room.copy(larger, 0, 0, length);
-        room = larger;
+      if (length + chunk.length > buffer.length) {
+        const larger = Buffer.allocUnsafeSlow(Math.max(2 * buffer.length, length + chunk.length));
+        buffer.copy(larger, 0, 0, length);
+        buffer = larger;
       }
-      piece.copy(room, length);
-      length += piece.length;
+      chunk.copy(buffer, length);
+      length += chunk.length;
     };
     request.on('data', onData);
     finished(request, { writable: false }, (error) => {
       if (error) reject(error);
       // Copies to an exact-size buffer, so that retaining the body retains no spare capacity.
-      else resolve(Buffer.from(room.subarray(0, length)));
+      else resolve(Buffer.from(buffer.subarray(0, length)));
     });
   });
 }

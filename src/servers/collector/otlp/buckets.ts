@@ -4,8 +4,8 @@ import type {
   HistogramDataPoint,
 } from './schema.ts';
 
-/** `[lower, upper, count]`: measurements above `lower` and up to `upper`. Null is no bound, as in JSON. */
-export type StoredBucket = readonly [lower: number | null, upper: number | null, count: number];
+/** `[lower, upper, count]`: measurements above `lower` and up to `upper`. JSON has null for Infinity. */
+export type StoredBucket<Bound = number> = readonly [lower: Bound, upper: Bound, count: number];
 
 /** Converts both kinds of histogram to one form: non-empty buckets with explicit bounds. */
 
@@ -15,11 +15,11 @@ export function explicitBuckets({
   bucketCounts: counts,
 }: HistogramDataPoint): StoredBucket[] | undefined {
   if (counts.length !== 0 && counts.length !== bounds.length + 1) return undefined;
-  if (bounds.some((bound, index) => !(bound > (bounds[index - 1] ?? Number.NEGATIVE_INFINITY)))) {
+  if (bounds.some((bound, index) => !(bound > (bounds[index - 1] ?? -Infinity)))) {
     return undefined;
   }
   return counts.flatMap((count, index): StoredBucket[] =>
-    count === 0n ? [] : [[bounds[index - 1] ?? null, bounds[index] ?? null, Number(count)]],
+    count === 0n ? [] : [[bounds[index - 1] ?? -Infinity, bounds[index] ?? Infinity, Number(count)]],
   );
 }
 
@@ -29,11 +29,7 @@ export function exponentialBuckets(point: ExponentialHistogramDataPoint): Stored
   const base = 2 ** -scale;
   const above = sideOf(positive, base);
   const below = sideOf(negative, base).map(
-    ([lower, upper, count]): StoredBucket => [
-      upper === null ? null : -upper,
-      lower === null ? null : -lower,
-      count,
-    ],
+    ([lower, upper, count]): StoredBucket => [-upper, -lower, count],
   );
   const zero: StoredBucket[] = zeroCount === 0n ? [] : [[-zeroThreshold, zeroThreshold, Number(zeroCount)]];
   return [...below.toReversed(), ...zero, ...above];
@@ -44,10 +40,6 @@ function sideOf(buckets: ExponentialHistogramDataPoint_Buckets | undefined, base
   return bucketCounts.flatMap((count, index): StoredBucket[] => {
     if (count === 0n) return [];
     const at = offset + index;
-    return [[2 ** (at * base), finite(2 ** ((at + 1) * base)), Number(count)]];
+    return [[2 ** (at * base), 2 ** ((at + 1) * base), Number(count)]];
   });
-}
-
-function finite(bound: number): number | null {
-  return Number.isFinite(bound) ? bound : null;
 }

@@ -58,7 +58,27 @@ type Encoding = Pick<RawRequest, 'signal' | 'isJson'>;
  */
 export function decode(encoding: Encoding, body: Uint8Array, nowMs: number, budget = new Budget()): Batch {
   checkValues(encoding, body);
-  return read(encoding, body, nowMs, budget);
+  const { signal, isJson } = encoding;
+  const refused = new Refusals();
+  const nothing = { logs: [], spans: [], points: [], refused };
+  const message = <Schema extends DescMessage>(schema: Schema): MessageShape<Schema> =>
+    isJson
+      ? readJson(schema, body)
+      : orBad(`protobuf of ${schema.name}`, () => fromBinary(schema, body, { readUnknownFields: false }));
+  switch (signal) {
+    case 'logs': {
+      const schema = schemas.logs;
+      const binary = isJson ? toBinary(schema, readJson(schema, body)) : body;
+      const logs = orBad(`protobuf of ${schema.name}`, () =>
+        readLogs(asBuffer(binary), refused, nowMs, budget),
+      );
+      return { ...nothing, logs };
+    }
+    case 'traces':
+      return { ...nothing, spans: readSpans(message(schemas.traces), refused, nowMs, budget) };
+    case 'metrics':
+      return { ...nothing, points: readPoints(message(schemas.metrics), refused, nowMs, budget) };
+  }
 }
 
 const schemas = {
@@ -78,31 +98,6 @@ function checkValues({ signal, isJson }: Encoding, body: Uint8Array): void {
         valuesInProtobuf(new Reader(asBuffer(body)), schema, valuesMax, new Budget()),
       );
   if (count > valuesMax) throw tooLarge(`it may have ${valuesMax} attributes, values and the like`);
-}
-
-function read({ signal, isJson }: Encoding, body: Uint8Array, nowMs: number, budget: Budget): Batch {
-  const refused = new Refusals();
-  const nothing = { logs: [], spans: [], points: [], refused };
-  const message = <Schema extends DescMessage>(schema: Schema): MessageShape<Schema> =>
-    isJson ? readJson(schema, body) : readBinary(schema, body);
-  switch (signal) {
-    case 'logs': {
-      const schema = schemas.logs;
-      const binary = isJson ? toBinary(schema, readJson(schema, body)) : body;
-      const logs = orBad(`protobuf of ${schema.name}`, () =>
-        readLogs(asBuffer(binary), refused, nowMs, budget),
-      );
-      return { ...nothing, logs };
-    }
-    case 'traces':
-      return { ...nothing, spans: readSpans(message(schemas.traces), refused, nowMs, budget) };
-    case 'metrics':
-      return { ...nothing, points: readPoints(message(schemas.metrics), refused, nowMs, budget) };
-  }
-}
-
-function readBinary<Schema extends DescMessage>(schema: Schema, body: Uint8Array): MessageShape<Schema> {
-  return orBad(`protobuf of ${schema.name}`, () => fromBinary(schema, body, { readUnknownFields: false }));
 }
 
 function readJson<Schema extends DescMessage>(schema: Schema, body: Uint8Array): MessageShape<Schema> {

@@ -9,7 +9,6 @@ import {
   type ExponentialHistogramDataPoint,
   type ExportMetricsServiceRequest,
   type HistogramDataPoint,
-  type KeyValue,
   type Metric,
   type NumberDataPoint,
 } from './schema.ts';
@@ -28,10 +27,11 @@ export function readPoints(
     const source = sourceOf(resource, budget);
     for (const metric of scopeMetrics.flatMap(({ metrics }) => metrics)) {
       const common = seriesOf(metric, source);
-      for (const { point, measured } of pointsOf(metric)) {
+      for (const point of metric.data.value?.dataPoints ?? []) {
         // This flag marks a gap, for which no point is stored.
         if ((point.flags & DataPointFlags.NO_RECORDED_VALUE_MASK) !== 0) continue;
         const timeMs = msOf(point.timeUnixNano);
+        const measured = measuredOf(point);
         const wrong = typeof measured === 'string' ? measured : untimely(timeMs, nowMs);
         if (typeof measured === 'string' || wrong !== undefined) {
           refused.add(wrong ?? 'no-value');
@@ -69,38 +69,13 @@ function chargePoints({ resourceMetrics }: ExportMetricsServiceRequest, budget: 
 
 type Measured = Pick<PointRecord, 'value' | 'count' | 'buckets'>;
 
-interface SentPoint {
-  readonly point: {
-    readonly attributes: readonly KeyValue[];
-    readonly timeUnixNano: bigint;
-    readonly startTimeUnixNano: bigint;
-    readonly flags: number;
-  };
-  /** The point's value, or the reason why it cannot be stored. */
-  readonly measured: Measured | Reason;
-}
-
-function pointsOf({ data }: Metric): SentPoint[] {
-  switch (data.case) {
-    case 'gauge':
-    case 'sum':
-      return data.value.dataPoints.map((point) => ({ point, measured: numberOf(point) }));
-    case 'histogram':
-      return data.value.dataPoints.map((point) => ({ point, measured: histogramOf(point) }));
-    case 'exponentialHistogram':
-      return data.value.dataPoints.map((point) => ({
-        point,
-        measured: exponentialOf(point),
-      }));
-    case 'summary':
-      // A summary's quantiles cannot be aggregated across processes, so only its count and sum are kept.
-      return data.value.dataPoints.map((point) => ({
-        point,
-        measured: { ...totalsOf(point), buckets: '[]' },
-      }));
-    default:
-      return [];
-  }
+/** Returns a point's value, or the reason why it cannot be stored. */
+function measuredOf(point: NonNullable<Metric['data']['value']>['dataPoints'][number]): Measured | Reason {
+  if ('value' in point) return numberOf(point);
+  if ('explicitBounds' in point) return histogramOf(point);
+  if ('zeroCount' in point) return exponentialOf(point);
+  // A summary's quantiles cannot be aggregated across processes, so only its count and sum are kept.
+  return { ...totalsOf(point), buckets: '[]' };
 }
 
 function numberOf({ value }: NumberDataPoint): Measured | Reason {

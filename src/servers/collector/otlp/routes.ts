@@ -2,7 +2,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest, onRequestHookHandle
 import { isLoopback } from '../../../application/service/index.ts';
 import { HttpProblem } from '../errors.ts';
 import type { Intake } from '../intake.ts';
-import { signals } from './decode.ts';
+import { type RawRequest, signals } from './decode.ts';
 import { contentTypes, failureOf, successOf } from './responses.ts';
 
 /** OTLP/HTTP: `POST /v1/logs`, `/v1/traces` and `/v1/metrics`. */
@@ -39,20 +39,17 @@ export function unlessLocal(requireKey: onRequestHookHandler): onRequestHookHand
   };
 }
 
-function encodingOf({ headers }: FastifyRequest): {
-  readonly isJson: boolean;
-  readonly isGzipped: boolean;
-} {
+function encodingOf({ headers }: FastifyRequest): Pick<RawRequest, 'isJson' | 'isGzipped'> {
   const type = typeOf(headers['content-type']);
   if (type !== contentTypes.json && type !== contentTypes.protobuf) {
     const text = `Send OTLP as ${contentTypes.protobuf} or as ${contentTypes.json}.`;
     throw new HttpProblem(415, 'invalid_argument', text);
   }
-  const packing = headers['content-encoding']?.trim().toLowerCase() ?? 'identity';
-  if (packing !== 'gzip' && packing !== 'identity') {
+  const encoding = headers['content-encoding']?.trim().toLowerCase() ?? 'identity';
+  if (encoding !== 'gzip' && encoding !== 'identity') {
     throw new HttpProblem(415, 'invalid_argument', 'Send the body uncompressed, or compressed with gzip.');
   }
-  return { isJson: type === contentTypes.json, isGzipped: packing === 'gzip' };
+  return { isJson: type === contentTypes.json, isGzipped: encoding === 'gzip' };
 }
 
 function typeOf(contentType: string | undefined): string {

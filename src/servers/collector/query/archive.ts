@@ -3,10 +3,11 @@ import { describeError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { Source } from '../records.ts';
 import { fileOf, slicesIn } from '../store/folder.ts';
-import { epochOf } from '../store/record-id.ts';
+import { epochOf, idParts } from '../store/record-id.ts';
 import { schemaVersion } from '../store/schema.ts';
 import { sqliteFailure } from '../store/sqlite-failure.ts';
-import { isMeant } from './log-filter.ts';
+import { isSelected } from './log-filter.ts';
+import type { Selection } from './query-string.ts';
 
 export type Row = Readonly<Record<string, string | number | Uint8Array | null>>;
 
@@ -82,8 +83,8 @@ export class ReadableSlice {
     this.#database = new DatabaseSync(file, { readOnly: true, timeout: limits.busyMs });
   }
 
-  all(sql: string, ...values: readonly SQLInputValue[]): Row[] {
-    return this.#prepared(sql).all(...values.map(exact)) as Row[];
+  all<Result = Row>(sql: string, ...values: readonly SQLInputValue[]): Result[] {
+    return this.#prepared(sql).all(...values.map(exact)) as Result[];
   }
 
   /** Iterates row by row, so that the caller can stop early. */
@@ -96,12 +97,20 @@ export class ReadableSlice {
     return this.#sources.get(id) ?? { service: '', instance: '', resource: '{}' };
   }
 
+  /** Returns the source and the mark that the low bits of an id hold. */
+  originOf(id: number): Source & { readonly mark: number } {
+    const { perPlace, marks } = idParts;
+    return { ...this.source(Math.floor((id % perPlace) / marks)), mark: id % marks };
+  }
+
   /** Returns the ids of the matching sources, or undefined if all match. */
-  sourcesOf(services: readonly string[], instances: readonly string[]): readonly number[] | undefined {
+  sourcesOf({ services, instances }: Selection): readonly number[] | undefined {
     if (services.length + instances.length === 0) return undefined;
     this.#readSources();
     return [...this.#sources]
-      .filter(([, source]) => isMeant(services, source.service) && isMeant(instances, source.instance))
+      .filter(
+        ([, source]) => isSelected(services, source.service) && isSelected(instances, source.instance),
+      )
       .map(([id]) => id);
   }
 
@@ -110,13 +119,8 @@ export class ReadableSlice {
   }
 
   #readSources(): void {
-    for (const { id, service, instance, resource } of this.all('SELECT * FROM sources')) {
-      this.#sources.set(Number(id), {
-        service: String(service),
-        instance: String(instance),
-        resource: String(resource),
-      });
-    }
+    const rows = this.all<Source & { id: number }>('SELECT id, service, instance, resource FROM sources');
+    for (const { id, ...source } of rows) this.#sources.set(id, source);
   }
 
   /** The cache is bounded by the number of distinct SQL texts in the program. */

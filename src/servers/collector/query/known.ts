@@ -1,4 +1,4 @@
-import type { SeriesKind } from '../records.ts';
+import type { Series } from '../records.ts';
 import type { Archive } from './archive.ts';
 
 /** An instance that has sent telemetry. */
@@ -14,45 +14,26 @@ export interface KnownInstance {
 
 export function findInstances(archive: Archive, sinceMs: number): KnownInstance[] {
   const found = new Map<string, KnownInstance>();
-  const sql = 'SELECT * FROM sources WHERE last >= ? ORDER BY last DESC';
-  for (const rows of archive.query((slice) => slice.all(sql, sinceMs))) {
-    for (const row of rows) {
-      const { service, instance } = row;
-      const key = JSON.stringify([service, instance]);
-      // The slices are read latest first.
-      const known = found.get(key);
-      found.set(key, {
-        service: String(service),
-        instance: String(instance),
-        resource: known?.resource ?? JSON.parse(String(row.resource)),
-        firstMs: Math.min(known?.firstMs ?? Number.POSITIVE_INFINITY, Number(row.first)),
-        lastMs: known?.lastMs ?? Number(row.last),
-      });
-    }
+  const sql = `SELECT service, instance, resource, first AS firstMs, last AS lastMs FROM sources
+    WHERE last >= ? ORDER BY last DESC`;
+  // The rows are read latest first.
+  for (const row of [...archive.query((slice) => slice.all<KnownInstance>(sql, sinceMs))].flat()) {
+    const key = JSON.stringify([row.service, row.instance]);
+    const latest = found.get(key) ?? { ...row, resource: JSON.parse(String(row.resource)) };
+    found.set(key, { ...latest, firstMs: Math.min(latest.firstMs, row.firstMs) });
   }
   return [...found.values()].toSorted((a, b) =>
     a.service === b.service ? order(a.instance, b.instance) : order(a.service, b.service),
   );
 }
 
-export interface KnownMetric {
-  readonly name: string;
-  readonly unit: string;
-  readonly kind: SeriesKind;
-}
+export type KnownMetric = Pick<Series, 'name' | 'unit' | 'kind'>;
 
 /** Lists the known metrics by name. */
 export function findMetrics(archive: Archive): KnownMetric[] {
-  const found = new Map<string, KnownMetric>();
-  for (const rows of archive.query((slice) => slice.all('SELECT DISTINCT name, unit, kind FROM series'))) {
-    for (const { name, unit, kind } of rows) {
-      found.set(JSON.stringify([name, unit, kind]), {
-        name: String(name),
-        unit: String(unit),
-        kind: kind as SeriesKind,
-      });
-    }
-  }
+  const sql = 'SELECT DISTINCT name, unit, kind FROM series';
+  const rows = [...archive.query((slice) => slice.all<KnownMetric>(sql))].flat();
+  const found = new Map(rows.map((row) => [JSON.stringify(row), row]));
   return [...found.values()].toSorted((a, b) => order(a.name, b.name));
 }
 

@@ -1,17 +1,13 @@
 import { Steps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
 import { type Level, levels } from '../records.ts';
-import { idParts, lowestId, originOf } from '../store/record-id.ts';
+import { idParts, lowestId } from '../store/record-id.ts';
 import type { Archive, ReadableSlice } from './archive.ts';
-import { indexedTerms, isMeant, type LogFilter } from './log-filter.ts';
+import { indexedTerms, isSelected, type LogFilter } from './log-filter.ts';
+import type { TimeRange } from './query-string.ts';
 import { matchOf } from './words.ts';
 
 const { perPlace } = idParts;
-
-export interface LogCountQuery extends LogFilter {
-  readonly fromMs: number;
-  readonly toMs: number;
-}
 
 /**
  * Record counts by time, level and origin. Whole steps are counted, so the edges may include extra records.
@@ -34,17 +30,17 @@ export interface LogCounts {
 
 export type Counted = readonly (readonly [value: string, count: number])[];
 
-export function countLogs(archive: Archive, query: LogCountQuery): LogCounts {
+export function countLogs(archive: Archive, query: LogFilter & TimeRange): LogCounts {
   const steps = new Steps(query.fromMs, query.toMs, stepFor(query.toMs - query.fromMs));
-  const { startMs, endMs, stepMs, timesMs } = steps;
+  const { startMs, stepMs, timesMs } = steps;
   const histogram: Partial<Record<Level, number[]>> = {};
   const facets = { levels: new Map(), services: new Map(), instances: new Map() };
   let total = 0;
 
   const add = (level: Level, service: string, instance: string, step: number, count: number): void => {
-    const inLevel = isMeant<string>(query.levels, level);
-    const inService = isMeant(query.services, service);
-    const inInstance = isMeant(query.instances, instance);
+    const inLevel = isSelected<string>(query.levels, level);
+    const inService = isSelected(query.services, service);
+    const inInstance = isSelected(query.instances, instance);
     if (inService && inInstance) increase(facets.levels, level, count);
     if (inLevel && inInstance) increase(facets.services, service, count);
     if (inLevel && inService) increase(facets.instances, instance, count);
@@ -55,12 +51,9 @@ export function countLogs(archive: Archive, query: LogCountQuery): LogCounts {
   };
 
   const match = matchOf(indexedTerms(query));
-  for (const { slice, rows } of archive.query((each) =>
-    countSlice(each, match, [startMs, endMs, stepMs]),
-  )) {
+  for (const { slice, rows } of archive.query((each) => countSlice(each, match, steps))) {
     for (const { counted, count } of rows) {
-      const { source, mark } = originOf(Number(counted) % perPlace);
-      const { service, instance } = slice.source(source);
+      const { service, instance, mark } = slice.originOf(Number(counted));
       const step = Math.floor(Number(counted) / perPlace) - startMs / stepMs;
       add(levels[mark] ?? 'unset', service, instance, step, Number(count));
     }
@@ -80,11 +73,7 @@ export function countLogs(archive: Archive, query: LogCountQuery): LogCounts {
  * Counts from ids alone or, without search terms, from the counts made at ingestion. Step and origin are
  * packed into one number, because grouping by two takes half as long again.
  */
-function countSlice(
-  slice: ReadableSlice,
-  match: string | undefined,
-  [startMs, endMs, stepMs]: readonly [number, number, number],
-) {
+function countSlice(slice: ReadableSlice, match: string | undefined, { startMs, endMs, stepMs }: Steps) {
   const { epochMs } = slice;
   if (match === undefined) {
     const perStep = stepMs / limits.countStepMs;

@@ -1,21 +1,19 @@
 import { fieldWord } from '../otlp/fields.ts';
 import { type Level, type LogRecord, levels } from '../records.ts';
+import type { Selection } from './query-string.ts';
 import { matches, type Term, termsOf } from './words.ts';
 
 /** Selects log records. An empty list or text matches all. */
-export interface LogFilter {
+export interface LogFilter extends Selection {
   /** See words.ts. */
   readonly text: string;
   /** 32 hex digits. */
   readonly trace: string;
-  readonly fields: readonly (readonly [name: string, value: string])[];
   readonly levels: readonly Level[];
-  readonly services: readonly string[];
-  readonly instances: readonly string[];
 }
 
 /** Whether a list contains the value. An empty list matches all. */
-export function isMeant<T>(list: readonly T[], value: T): boolean {
+export function isSelected<T>(list: readonly T[], value: T): boolean {
   return list.length === 0 || list.includes(value);
 }
 
@@ -28,12 +26,14 @@ export function indexedTerms({ text, trace, fields }: LogFilter): Term[] {
   return [...termsOf(text), ...whole.map((word) => ({ text: word, isPrefix: false, isExcluded: false }))];
 }
 
+export type LogTest = (record: LogRecord) => boolean;
+
 /** Returns the filter as a predicate for incoming records. */
-export function logTest(filter: LogFilter): (record: LogRecord) => boolean {
+export function logTest(filter: LogFilter): LogTest {
   const terms = indexedTerms(filter);
   return ({ source, level, body, words }) =>
-    isMeant(filter.levels, levels[level] as Level) &&
-    isMeant(filter.services, source.service) &&
-    isMeant(filter.instances, source.instance) &&
+    isSelected(filter.levels, levels[level] as Level) &&
+    isSelected(filter.services, source.service) &&
+    isSelected(filter.instances, source.instance) &&
     matches(terms, [body, words]);
 }

@@ -1,22 +1,23 @@
 import { limits } from '../limits.ts';
+import type { Fields } from '../otlp/values.ts';
 import { type Level, levels } from '../records.ts';
-import { epochOf, idParts, lowestId, originOf, timeOfId } from '../store/record-id.ts';
+import { epochOf, lowestId, timeOfId } from '../store/record-id.ts';
 import type { Archive, ReadableSlice, Row } from './archive.ts';
 import { indexedTerms, type LogFilter } from './log-filter.ts';
 import { type OriginCondition, originCondition } from './origins.ts';
+import type { TimeRange } from './query-string.ts';
 import { matchOf } from './words.ts';
 
-export interface LogQuery extends LogFilter {
-  readonly fromMs: number;
-  /** The exclusive end of the time range. */
-  readonly toMs: number;
+export interface PageQuery extends TimeRange {
   readonly limit: number;
   /** The cursor from the previous page. Only later positions are returned. */
-  readonly after?: LogPlace | undefined;
+  readonly after?: Position | undefined;
 }
 
+export type LogQuery = LogFilter & PageQuery;
+
 /** A record's position in the result order: latest first, with ties broken by latest arrival. */
-export interface LogPlace {
+export interface Position {
   readonly sliceMs: number;
   readonly id: number;
 }
@@ -30,18 +31,17 @@ export interface FoundLog {
   readonly body: string;
   readonly traceId?: string | undefined;
   readonly spanId?: string | undefined;
-  readonly fields: unknown;
+  readonly fields: Fields;
 }
 
 export interface LogPage {
   readonly records: readonly FoundLog[];
   /** Undefined when there are no more. */
-  readonly next: LogPlace | undefined;
+  readonly next: Position | undefined;
 }
 
 interface Found {
-  readonly place: LogPlace;
-  readonly timeMs: number;
+  readonly position: Position;
   /** The size of the record's body and fields. */
   readonly chars: number;
   readonly record: FoundLog;
@@ -58,12 +58,16 @@ export function findLogs(archive: Archive, query: LogQuery): LogPage {
   const page = withinChars(found.slice(0, query.limit));
   return {
     records: page.map(({ record }) => record),
-    next: found.length > page.length ? page.at(-1)?.place : undefined,
+    next: found.length > page.length ? page.at(-1)?.position : undefined,
   };
 }
 
 function latestFirst(a: Found, b: Found): number {
-  return b.timeMs - a.timeMs || b.place.sliceMs - a.place.sliceMs || b.place.id - a.place.id;
+  return (
+    b.record.timeMs - a.record.timeMs ||
+    b.position.sliceMs - a.position.sliceMs ||
+    b.position.id - a.position.id
+  );
 }
 
 /** `last` is the earliest record of the page so far. Earlier ones cannot be part of it. */
@@ -74,9 +78,9 @@ function searchSlice(
   last: Found | undefined,
 ): Found[] {
   const { epochMs, startMs } = slice;
-  const low = lowestId(Math.max(query.fromMs, last?.timeMs ?? 0), epochMs);
+  const low = lowestId(Math.max(query.fromMs, last?.record.timeMs ?? 0), epochMs);
   const high = Math.min(lowestId(query.toMs, epochMs), endBefore(query.after, slice));
-  const condition = originCondition(slice, query);
+  const condition = originCondition(slice, query, query.levels);
   if (low >= high || condition === undefined) return [];
   const match = matchOf(indexedTerms(query));
   const rows =
@@ -92,11 +96,9 @@ function searchSlice(
   const found: Found[] = [];
   let chars = 0;
   for (const row of rows) {
-    const id = Number(row.id);
-    const timeMs = timeOfId(id, epochMs);
-    const place = { sliceMs: startMs, id };
-    const rowChars = charsOf(row);
-    found.push({ place, timeMs, chars: rowChars, record: recordOf(row, timeMs, slice) });
+    const position = { sliceMs: startMs, id: Number(row.id) };
+    const rowChars = String(row.body).length + String(row.fields).length;
+    found.push({ position, chars: rowChars, record: recordOf(row, slice) });
     chars += rowChars;
     if (chars > limits.pageCharsMax) break;
   }
@@ -104,7 +106,7 @@ function searchSlice(
 }
 
 /** Returns the exclusive upper id bound of the next page in a slice. */
-function endBefore(after: LogPlace | undefined, { startMs, epochMs }: ReadableSlice): number {
+function endBefore(after: Position | undefined, { startMs, epochMs }: ReadableSlice): number {
   if (after === undefined) return Number.MAX_SAFE_INTEGER;
   if (after.sliceMs === startMs) return after.id;
   const timeMs = timeOfId(after.id, epochOf(after.sliceMs));
@@ -142,11 +144,10 @@ function* scan(
   }
 }
 
-export function recordOf(row: Row, timeMs: number, slice: ReadableSlice): FoundLog {
-  const { source, mark } = originOf(Number(row.id) % idParts.perPlace);
-  const { service, instance } = slice.source(source);
+export function recordOf(row: Row, slice: ReadableSlice): FoundLog {
+  const { service, instance, mark } = slice.originOf(Number(row.id));
   return {
-    timeMs,
+    timeMs: timeOfId(Number(row.id), slice.epochMs),
     level: levels[mark] ?? 'unset',
     service,
     instance,
@@ -159,10 +160,6 @@ export function recordOf(row: Row, timeMs: number, slice: ReadableSlice): FoundL
 
 export function hex(id: unknown): string | undefined {
   return id instanceof Uint8Array ? Buffer.from(id).toString('hex') : undefined;
-}
-
-function charsOf({ body, fields }: Row): number {
-  return String(body).length + String(fields).length;
 }
 
 /** Truncates a page to the response size limit, keeping at least one record. */

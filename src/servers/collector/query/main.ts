@@ -8,8 +8,8 @@ import { type QueryNotice, type QueryRequest, queries } from './thread.ts';
 const channel = must(parentPort, 'a channel to the main thread');
 const { folder } = workerData as { readonly folder: string };
 const archive = new Archive(folder, (startMs, error) => {
-  const news: QueryNotice = { startMs, error };
-  channel.postMessage({ news });
+  const notice: QueryNotice = { startMs, error };
+  channel.postMessage({ notice });
 });
 
 channel.on('message', (request: ThreadRequest<QueryRequest> | 'end') => {
@@ -18,13 +18,11 @@ channel.on('message', (request: ThreadRequest<QueryRequest> | 'end') => {
     channel.close();
     return;
   }
-  const { id, ask } = request;
-  let reply: ThreadReply;
+  const { id, input } = request;
   try {
-    const run = queries[ask.name] as (from: Archive, query: unknown) => unknown;
-    reply = { id, value: run(archive, ask.query) };
+    const run = queries[input.name] as (from: Archive, query: unknown) => unknown;
+    channel.postMessage({ id, value: run(archive, input.query) } satisfies ThreadReply);
   } catch (error) {
-    reply = { id, failure: failureOf(error) };
+    channel.postMessage({ id, failure: failureOf(error) } satisfies ThreadReply);
   }
-  channel.postMessage(reply);
 });

@@ -1,6 +1,19 @@
 import { didYouMean, HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
+/** Selects records by their source and attributes. An empty list matches all. */
+export interface Selection {
+  readonly services: readonly string[];
+  readonly instances: readonly string[];
+  readonly fields: readonly (readonly [name: string, value: string])[];
+}
+
+export interface TimeRange {
+  readonly fromMs: number;
+  /** The exclusive end. */
+  readonly toMs: number;
+}
+
 /**
  * Parses the URL parameters of a query. Anything unknown or malformed is rejected with `invalid_argument`,
  * because a mistyped name would otherwise match too much.
@@ -44,34 +57,39 @@ export class QueryString {
     });
   }
 
-  number(name: string, min: number, max: number, usual: number): number {
+  number(name: string, min: number, max: number, fallback: number): number {
     const text = this.text(name);
-    if (text === '') return usual;
+    if (text === '') return fallback;
     const value = Number(text);
     if (/^\d+(\.\d+)?$/.test(text) && value >= min && value <= max) return value;
     throw invalid(`${name} is a number from ${min} to ${max}, not ${JSON.stringify(text.slice(0, 80))}.`);
   }
 
-  /** The `field` parameters, each parsed from `name=value`. */
-  get fields(): readonly (readonly [string, string])[] {
-    return this.each('field').map((text) => {
+  flag(name: string): boolean {
+    return this.choices(name, ['true', 'false']).includes('true');
+  }
+
+  /** The parameters `service`, `instance` and `field`, which has the form `name=value`. */
+  get selection(): Selection {
+    const fields = this.each('field').map((text): [string, string] => {
       const at = text.indexOf('=');
       if (at > 0) return [text.slice(0, at), text.slice(at + 1)];
       throw invalid(`field is like http.route=/orders, not ${JSON.stringify(text.slice(0, 80))}.`);
     });
+    return { services: this.list('service'), instances: this.list('instance'), fields };
   }
 
   /** The last 15 minutes by default. */
-  get range(): { readonly fromMs: number; readonly toMs: number } {
+  get range(): TimeRange {
     const toMs = this.#time('to', this.#nowMs);
     const fromMs = this.#time('from', toMs - defaultRangeMs);
     if (fromMs < toMs && toMs - fromMs <= rangeMsMax) return { fromMs, toMs };
     throw invalid(`from has to lie before to, by ${rangeMsMax / 86_400_000} days at most.`);
   }
 
-  #time(name: string, usual: number): number {
+  #time(name: string, fallback: number): number {
     const text = this.text(name);
-    if (text === '') return usual;
+    if (text === '') return fallback;
     const [, count, unit] = /^(\d{1,6})(s|m|h|d)$/.exec(text) ?? [];
     if (unit !== undefined) return this.#nowMs - Number(count) * (unitsMs[unit] ?? 0);
     const timeMs = /^\d{1,14}$/.test(text) ? Number(text) : Date.parse(text);
@@ -86,9 +104,10 @@ const defaultRangeMs = 15 * 60_000;
 const rangeMsMax = 400 * 86_400_000;
 
 /** Returns the step of a chart. Throws if there would be too many steps. */
-export function stepOf(query: QueryString, fromMs: number, toMs: number): number {
-  const usual = Math.max(5_000, Math.ceil((toMs - fromMs) / 180 / 5_000) * 5_000);
-  const stepMs = Math.round(query.number('stepMs', 1_000, 86_400_000, usual));
+export function stepOf(query: QueryString): number {
+  const { fromMs, toMs } = query.range;
+  const fallback = Math.max(5_000, Math.ceil((toMs - fromMs) / 180 / 5_000) * 5_000);
+  const stepMs = Math.round(query.number('stepMs', 1_000, 86_400_000, fallback));
   if ((toMs - fromMs) / stepMs <= limits.seriesStepsMax) return stepMs;
   throw invalid(`These are over ${limits.seriesStepsMax} steps: choose a longer stepMs, or less time.`);
 }

@@ -1,11 +1,8 @@
-export interface SeriesQuery {
+import type { Selection, TimeRange } from './query-string.ts';
+
+export interface SeriesQuery extends Selection, TimeRange {
   readonly name: string;
-  readonly fromMs: number;
-  readonly toMs: number;
   readonly stepMs: number;
-  readonly services: readonly string[];
-  readonly instances: readonly string[];
-  readonly fields: readonly (readonly [name: string, value: string])[];
   /** `service`, `instance`, or an attribute of the points or of their resource. */
   readonly by: readonly string[];
   /** From 0 to 1, for histograms. */

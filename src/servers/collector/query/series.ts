@@ -5,7 +5,7 @@ import { Steps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
 import type { StoredBucket } from '../otlp/buckets.ts';
 import { type Fields, textOf } from '../otlp/values.ts';
-import type { SeriesKind, Source } from '../records.ts';
+import type { Series, SeriesKind, Source } from '../records.ts';
 import type { Archive, ReadableSlice } from './archive.ts';
 import { Group, type GroupResult } from './group.ts';
 import type { SeriesQuery } from './series-query.ts';
@@ -23,10 +23,9 @@ export interface SeriesResult {
   readonly isCut: boolean;
 }
 
-interface Line {
-  readonly kind: SeriesKind;
-  readonly unit: string;
-  readonly isDelta: boolean;
+type SeriesRow = Pick<Series, 'kind' | 'unit' | 'fields'> & Record<'id' | 'source' | 'is_delta', number>;
+
+interface Line extends Pick<Series, 'kind' | 'unit' | 'isDelta'> {
   readonly values: readonly string[];
   readonly readings: Reading<Distribution>[];
 }
@@ -92,27 +91,21 @@ function linesIn(
   steps: Steps,
   counted: (points: number) => void,
 ): [string, Line][] {
-  const sources = slice.sourcesOf(query.services, query.instances);
+  const sources = slice.sourcesOf(query);
   const found: [string, Line][] = [];
-  for (const row of slice.all('SELECT * FROM series WHERE name = ?', query.name)) {
-    const id = Number(row.source);
-    if (sources !== undefined && !sources.includes(id)) continue;
-    const source = slice.source(id);
-    const fields = JSON.parse(String(row.fields)) as Fields;
+  for (const row of slice.all<SeriesRow>('SELECT * FROM series WHERE name = ?', query.name)) {
+    const { kind, unit } = row;
+    const isDelta = row.is_delta === 1;
+    if (sources !== undefined && !sources.includes(row.source)) continue;
+    const source = slice.source(row.source);
+    const fields = JSON.parse(row.fields) as Fields;
     const named = valuesOf(source, fields);
     if (!query.fields.every(([name, value]) => named(name) === value)) continue;
-    const readings = readingsOf(slice, Number(row.id), row.is_delta === 1, steps);
+    const readings = readingsOf(slice, row.id, isDelta, steps);
     if (readings.length === 0) continue;
     counted(readings.length);
-    const key = JSON.stringify([source, row.fields, row.unit, row.kind, row.is_delta]);
-    const line = {
-      kind: row.kind as SeriesKind,
-      unit: String(row.unit),
-      isDelta: row.is_delta === 1,
-      values: query.by.map(named),
-      readings,
-    };
-    found.push([key, line]);
+    const key = JSON.stringify([source, row.fields, unit, kind, isDelta]);
+    found.push([key, { kind, unit, isDelta, values: query.by.map(named), readings }]);
   }
   return found;
 }
@@ -166,7 +159,7 @@ const within = `WHERE series = ?
   AND time <= ifnull((SELECT min(time) FROM points WHERE series = ? AND time >= ? AND time < ?), ?)`;
 
 function bucketsOf(json: string): Distribution['buckets'] {
-  return (JSON.parse(json) as StoredBucket[]).map(([lower, upper, count]) => ({
+  return (JSON.parse(json) as StoredBucket<number | null>[]).map(([lower, upper, count]) => ({
     lower: lower ?? Number.NEGATIVE_INFINITY,
     upper: upper ?? Number.POSITIVE_INFINITY,
     count,

@@ -1,22 +1,15 @@
 import { limits } from '../limits.ts';
 import { type Fields, textOf } from '../otlp/values.ts';
 import { spanKinds } from '../records.ts';
-import { idParts, lowestId, originOf } from '../store/record-id.ts';
+import { idParts, lowestId } from '../store/record-id.ts';
 import type { Archive, ReadableSlice, Row } from './archive.ts';
-import { hex, type LogPlace } from './logs.ts';
+import { hex, type PageQuery, type Position } from './logs.ts';
 import { originCondition } from './origins.ts';
+import type { Selection } from './query-string.ts';
 
-export interface TraceQuery {
-  readonly fromMs: number;
-  readonly toMs: number;
-  readonly limit: number;
-  /** The cursor from the previous page. */
-  readonly after?: SpanPlace | undefined;
-  readonly services: readonly string[];
-  readonly instances: readonly string[];
+export interface TraceQuery extends Selection, PageQuery {
   /** A case-insensitive substring of a span's name. */
   readonly name: string;
-  readonly fields: readonly (readonly [name: string, value: string])[];
   readonly durationMinMs: number;
   readonly durationMaxMs: number;
   /** Only spans that failed. */
@@ -27,13 +20,10 @@ export interface TraceQuery {
   readonly onlyFailed: boolean;
 }
 
-/** The place of a span in the search: slice by slice, the latest first. */
-type SpanPlace = LogPlace;
-
 export interface TracePage {
   readonly traces: readonly TraceSummary[];
   /** The span with which the next page begins; undefined when there are no more. */
-  readonly next: SpanPlace | undefined;
+  readonly next: Position | undefined;
 }
 
 export interface TraceSummary {
@@ -62,7 +52,7 @@ export interface FoundSpan {
   readonly durationMs: number;
   readonly isError: boolean;
   readonly statusText?: string | undefined;
-  readonly fields: unknown;
+  readonly fields: Fields;
   readonly events?: unknown;
   readonly links?: unknown;
 }
@@ -81,11 +71,11 @@ const failedAsAWhole = having(`parent IS NULL AND ${isError}`);
  */
 export function findTraces(archive: Archive, query: TraceQuery): TracePage {
   const found = new Set<string>();
-  let next: SpanPlace | undefined;
+  let next: Position | undefined;
   for (const some of archive.query((slice) => tracesIn(slice, query))) {
-    for (const [traceId, place] of some) {
+    for (const [traceId, position] of some) {
       if (found.size < query.limit) found.add(traceId);
-      else if (!found.has(traceId)) next ??= place;
+      else if (!found.has(traceId)) next ??= position;
     }
     if (next !== undefined) break;
   }
@@ -101,11 +91,11 @@ export function findTrace(archive: Archive, traceId: string): FoundSpan[] {
   return spansOf(archive, Buffer.from(traceId, 'hex'), '*');
 }
 
-function tracesIn(slice: ReadableSlice, query: TraceQuery): [traceId: string, place: SpanPlace][] {
+function tracesIn(slice: ReadableSlice, query: TraceQuery): [traceId: string, position: Position][] {
   const { after } = query;
   if (after !== undefined && slice.startMs > after.sliceMs) return [];
   const end = after?.sliceMs === slice.startMs ? after.id + 1 : Number.MAX_SAFE_INTEGER;
-  const condition = originCondition(slice, { ...query, levels: [] });
+  const condition = originCondition(slice, query);
   if (condition === undefined) return [];
   const failed = query.onlyErrors || query.onlyFailed ? ` AND ${isError}` : '';
   const conditions = [...(query.onlyServed ? [served] : []), ...(query.onlyFailed ? [failedAsAWhole] : [])];
@@ -117,16 +107,16 @@ function tracesIn(slice: ReadableSlice, query: TraceQuery): [traceId: string, pl
     ...[lowestId(query.fromMs, slice.epochMs), Math.min(lowestId(query.toMs, slice.epochMs), end)],
     ...[query.durationMinMs * 1_000, query.durationMaxMs * 1_000, query.name],
   );
-  const found = new Map<string, SpanPlace>();
+  const found = new Map<string, Position>();
   // Each trace is checked once, however many spans it has.
-  const unfit = new Set<string>();
+  const excluded = new Set<string>();
   for (const { id: rowId, trace, fields: json } of rows) {
     if (!hasFields(String(json), query.fields)) continue;
     const id = trace as Uint8Array;
     const name = Buffer.from(id).toString('hex');
-    if (found.has(name) || unfit.has(name)) continue;
+    if (found.has(name) || excluded.has(name)) continue;
     if (conditions.some((condition) => slice.all(condition, id).length === 0)) {
-      unfit.add(name);
+      excluded.add(name);
       continue;
     }
     found.set(name, { sliceMs: slice.startMs, id: Number(rowId) });
@@ -168,8 +158,7 @@ function spansOf(archive: Archive, traceId: Uint8Array, columns: '*' | typeof ou
 }
 
 function spanOf(row: Row, slice: ReadableSlice): FoundSpan {
-  const { source, mark } = originOf(Number(row.id) % idParts.perPlace);
-  const { service, instance } = slice.source(source);
+  const { service, instance, mark } = slice.originOf(Number(row.id));
   return {
     spanId: hex(row.span) ?? '',
     parentId: hex(row.parent),

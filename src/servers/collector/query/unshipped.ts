@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
 import { limits } from '../limits.ts';
 import { ecsDocument, type LogDocument } from '../shipping/document.ts';
-import { timeOfId } from '../store/record-id.ts';
 import type { Archive, ReadableSlice, Row } from './archive.ts';
 import { recordOf } from './logs.ts';
 
@@ -29,7 +28,7 @@ export function findUnshipped(archive: Archive, given: ShippingCursor): Unshippe
     if (slice.startMs !== behind.at(-1)) return;
     let chars = 0;
     for (const row of after(slice, limits.shippedRecordsMax)) {
-      const record = recordOf(row, timeOfId(Number(row.id), slice.epochMs), slice);
+      const record = recordOf(row, slice);
       const name = JSON.stringify([slice.startMs, row.id, record.service, record.instance]);
       documents.push(ecsDocument(hash('sha256', name, 'base64url').slice(0, 22), record));
       cursor[slice.startMs] = [Number(row.seq), Number(row.id)];

@@ -9,8 +9,7 @@ export function ecsDocument(
   id: string,
   { timeMs, level, service, instance, body, traceId, spanId, fields }: FoundLog,
 ) {
-  const given = fields as Readonly<Record<string, unknown>>;
-  const { error = given['exception.message'], stack = given['exception.stacktrace'], ...others } = given;
+  const { error = fields['exception.message'], stack = fields['exception.stacktrace'], ...others } = fields;
   const durationNs = Math.round(Number(others.latency_ms ?? others.duration_ms) * 1e6);
   // A dot would make an object of a label, and Elasticsearch refuses a blank name.
   const labels = Object.entries(others).map(([name, value]) => [

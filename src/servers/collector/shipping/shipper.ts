@@ -6,9 +6,8 @@ import type { Host } from '../../../foundation/host/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
-import type { QueryNotice, QueryRequest } from '../query/thread.ts';
+import type { QueryThread } from '../query/thread.ts';
 import type { ShippingCursor, UnshippedLogs } from '../query/unshipped.ts';
-import type { Thread } from '../thread.ts';
 import { Destination, type Outcome, type Send, toLogstash } from './destination.ts';
 import type { LogDocument } from './document.ts';
 import { toElasticsearch } from './elasticsearch.ts';
@@ -16,7 +15,7 @@ import type { ShippingSettings } from './settings.ts';
 
 export interface ShipperParts {
   readonly folder: string;
-  readonly reader: Thread<QueryRequest, QueryNotice>;
+  readonly reader: QueryThread;
   readonly host: Pick<Host, 'clock' | 'random'>;
   readonly log: Logger;
 }
@@ -102,7 +101,7 @@ export class Shipper {
     while (!this.#isClosed) {
       try {
         const startMs = host.clock.wallMs();
-        const page = await reader.ask<UnshippedLogs>({ name: 'unshipped', query: cursor });
+        const page = await reader.request<UnshippedLogs>({ name: 'unshipped', query: cursor });
         if (page.documents.length > 0) {
           await this.#deliver(page.documents);
           cursor = page.cursor;
@@ -131,10 +130,9 @@ export class Shipper {
         else if (outcome.kind === 'delayed') {
           again.push(document);
           delay = outcome.why;
-          // Only labels can exceed an index's field limit, so they are dropped. The message still has them as
-          // text.
-        } else if (document.labels !== undefined) again.push({ ...document, labels: undefined });
-        else this.#reject(outcome.why);
+        } else if (document.labels === undefined) this.#reject(outcome.why);
+        // Only labels can exceed an index's field limit, so they are dropped. The message has them as text.
+        else again.push({ ...document, labels: undefined });
       }
       left = again;
       if (delay !== undefined) await this.#backOff(delay);

@@ -1,9 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, statfsSync, statSync, truncateSync } from 'node:fs';
 import path from 'node:path';
 
-/** Matches a slice's files: `<start in ms>.sqlite` and SQLite's auxiliary files. */
-
-const slicePattern = /^(\d{13})\.sqlite(-wal|-shm)?$/;
+/** A slice is named `<start in ms>.sqlite`. */
+const slicePattern = /^\d{13}\.sqlite$/;
 
 export function makeFolder(folder: string): void {
   // Logs may contain secrets, so only the owner can read the folder.
@@ -16,11 +15,8 @@ export function fileOf(folder: string, startMs: number): string {
 
 /** Starts of the slices, the oldest first. */
 export function slicesIn(folder: string): number[] {
-  const starts = readdirSync(folder).flatMap((name) => {
-    const [, start, beside] = slicePattern.exec(name) ?? [];
-    return start === undefined || beside !== undefined ? [] : [Number(start)];
-  });
-  return starts.toSorted((a, b) => a - b);
+  const names = readdirSync(folder).filter((name) => slicePattern.test(name));
+  return names.map((name) => Number.parseInt(name, 10)).toSorted((a, b) => a - b);
 }
 
 /** Returns a slice's size on disk, including its journal. */

@@ -3,10 +3,11 @@ import { must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import { Budget } from '../otlp/budget.ts';
 import { decode, unpack } from '../otlp/decode.ts';
+import { type LogTest, logTest } from '../query/log-filter.ts';
 import { type Batch, recordsIn } from '../records.ts';
 import type { Refusals } from '../refusals.ts';
 import { failureOf, type ThreadReply, type ThreadRequest } from '../thread.ts';
-import { Tails } from './tails.ts';
+import { tailBatchOf } from './tails.ts';
 import type { Stored, StoreNotice, StoreOptions, StoreRequest } from './thread.ts';
 import { Writer } from './writer.ts';
 
@@ -17,10 +18,11 @@ import { Writer } from './writer.ts';
 const channel = must(parentPort, 'a channel to the main thread');
 const { nowMs: startMs, ...options } = workerData as StoreOptions;
 const reply = (message: ThreadReply): void => channel.postMessage(message);
-const notify = (news: StoreNotice): void => channel.postMessage({ news });
+const notify = (notice: StoreNotice): void => channel.postMessage({ notice });
 
 const writer = new Writer(options, startMs, notify);
-const tails = new Tails((tail, records, left) => notify({ type: 'tail', tail, records, left }));
+/** The filter of each live tail. */
+const tails = new Map<number, LogTest>();
 
 interface Taken {
   readonly id: number;
@@ -34,21 +36,24 @@ channel.on('message', (first: ThreadRequest<StoreRequest> | 'end') => {
   let nowMs = 0;
   let next: ThreadRequest<StoreRequest> | 'end' | undefined = first;
   while (next !== undefined && next !== 'end') {
-    const { id, ask } = next;
-    if (ask.kind === 'tail') {
-      tails.set(ask.tail, ask.filter);
+    const { id, input } = next;
+    if (input.kind === 'tail') {
+      if (input.filter === undefined) tails.delete(input.tail);
+      else tails.set(input.tail, logTest(input.filter));
       reply({ id, value: undefined });
     } else {
-      nowMs = ask.nowMs;
-      take(id, () => {
-        const body = unpack(ask.parcel);
+      nowMs = input.nowMs;
+      try {
+        const body = unpack(input.raw);
         const budget = new Budget();
         bytes += body.length;
-        const batch = decode(ask.parcel, body, nowMs, budget);
+        const batch = decode(input.raw, body, nowMs, budget);
         bytes += Math.max(0, budget.chars - body.length);
         records += recordsIn(batch);
-        taken.push({ id, batch: { ...batch, key: ask.key } });
-      });
+        taken.push({ id, batch: { ...batch, key: input.key } });
+      } catch (error) {
+        reply({ id, failure: failureOf(error) });
+      }
     }
     const hasRoom = bytes < limits.transactionBytesMax && records < limits.recordsMax;
     next = hasRoom ? receiveMessageOnPort(channel)?.message : undefined;
@@ -60,21 +65,11 @@ channel.on('message', (first: ThreadRequest<StoreRequest> | 'end') => {
   }
 });
 
-function take(id: number, work: () => void): void {
-  try {
-    work();
-  } catch (error) {
-    reply({ id, failure: failureOf(error) });
-  }
-}
-
 function store(taken: readonly Taken[], nowMs: number): void {
+  const batches = taken.map(({ batch }) => batch);
   let refusals: Refusals[];
   try {
-    refusals = writer.write(
-      taken.map(({ batch }) => batch),
-      nowMs,
-    );
+    refusals = writer.write(batches, nowMs);
   } catch (error) {
     const failure = failureOf(error);
     for (const { id } of taken) reply({ id, failure });
@@ -83,7 +78,11 @@ function store(taken: readonly Taken[], nowMs: number): void {
   for (const [index, { id, batch }] of taken.entries()) {
     reply({ id, value: outcomeOf(batch, refusals[index] as Refusals) });
   }
-  tails.offer(taken.flatMap(({ batch }) => batch.logs));
+  const logs = batches.flatMap((batch) => batch.logs);
+  for (const [tail, isMatch] of tails) {
+    const batch = tailBatchOf(logs, isMatch);
+    if (batch.records.length > 0) notify({ type: 'tail', tail, ...batch });
+  }
 }
 
 /** `beyond` counts the records that exceeded the store's limits. */

@@ -31,15 +31,6 @@ export function lowestId(timeMs: number, epochMs: number): number {
   return Math.max(0, timeMs - epochMs) * idParts.perMs;
 }
 
-export interface Origin {
-  readonly source: number;
-  readonly mark: number;
-}
-
-export function originOf(origin: number): Origin {
-  return { source: Math.floor(origin / idParts.marks), mark: origin % idParts.marks };
-}
-
 /**
  * Assigns sequence positions to records sorted by time. When a millisecond is full, as with clocks that have
  * a resolution of seconds, the positions continue in the next one.

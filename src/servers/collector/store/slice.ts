@@ -59,7 +59,7 @@ export class Slice {
     try {
       this.#active.clear();
       const refused = this.#insert(batches);
-      for (const source of this.#active) this.#statements.heard.run(nowMs, nowMs, source);
+      for (const source of this.#active) this.#statements.touchSource.run(nowMs, nowMs, source);
       this.#database.exec('COMMIT');
       return refused;
     } catch (error) {
@@ -89,8 +89,8 @@ export class Slice {
   }
 
   #insert(batches: readonly Batch[]): Refusals[] {
-    const logs: (readonly [record: LogRecord, source: number])[] = [];
-    const spans: (readonly [record: SpanRecord, source: number])[] = [];
+    const logs: [record: LogRecord, source: number][] = [];
+    const spans: [record: SpanRecord, source: number][] = [];
     const refusals = batches.map((batch) => {
       const refused = new Refusals();
       const isKeyed = batch.key !== undefined && batch.logs.length > 0;
@@ -102,8 +102,8 @@ export class Slice {
           else into.push([record, source]);
         }
       };
-      place(batch.logs, logs as [LogRecord, number][]);
-      place(batch.spans, spans as [SpanRecord, number][]);
+      place(batch.logs, logs);
+      place(batch.spans, spans);
       for (const point of batch.points) this.#insertPoint(point, refused);
       return refused;
     });
@@ -197,7 +197,7 @@ function idOf(
   return row.id;
 }
 
-// An update that changes nothing: only then does SQLite return the row that is there.
+// The upserts make an update that changes nothing, because only then does SQLite return the existing row.
 const statements = {
   source: `INSERT INTO sources (service, instance, resource)
     SELECT ?, ?, ? WHERE ifnull((SELECT max(id) FROM sources), 0) < ${limits.sourcesMax}
@@ -208,7 +208,7 @@ const statements = {
     ON CONFLICT DO UPDATE SET name = name RETURNING id`,
   knownSeries: `SELECT id FROM series
     WHERE source = ? AND name = ? AND unit = ? AND kind = ? AND is_delta = ? AND fields = ?`,
-  heard: 'UPDATE sources SET first = ifnull(first, ?), last = ? WHERE id = ?',
+  touchSource: 'UPDATE sources SET first = ifnull(first, ?), last = ? WHERE id = ?',
   latestLog: 'SELECT max(id) AS id FROM logs WHERE id >= ? AND id < ?',
   log: 'INSERT INTO logs (id, trace, span, body, fields) VALUES (?, ?, ?, ?, ?)',
   logOrder: 'INSERT INTO log_order (id) SELECT value FROM json_each(?)',

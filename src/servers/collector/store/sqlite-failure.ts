@@ -1,5 +1,5 @@
 /** The category of a SQLite failure. Other errors, including SQL mistakes, have none. */
-export type SqliteFailure = 'damaged' | 'full' | 'away';
+export type SqliteFailure = 'damaged' | 'full' | 'transient';
 
 /** https://sqlite.org/rescode.html */
 const failures: Readonly<Record<number, SqliteFailure>> = {
@@ -7,11 +7,11 @@ const failures: Readonly<Record<number, SqliteFailure>> = {
   26: 'damaged',
   13: 'full',
   // Busy, locked, read-only, a failing disk, a file that cannot be opened or is gone.
-  5: 'away',
-  6: 'away',
-  8: 'away',
-  10: 'away',
-  14: 'away',
+  5: 'transient',
+  6: 'transient',
+  8: 'transient',
+  10: 'transient',
+  14: 'transient',
 };
 
 export function sqliteFailure(error: unknown): SqliteFailure | undefined {

@@ -2,6 +2,7 @@ import type { RawRequest } from '../otlp/decode.ts';
 import type { LogFilter } from '../query/log-filter.ts';
 import type { FoundLog } from '../query/logs.ts';
 import type { Reason } from '../refusals.ts';
+import type { Thread } from '../thread.ts';
 import type { WriterEvent, WriterOptions } from './writer.ts';
 
 /** The options of the writer thread. */
@@ -13,8 +14,8 @@ export interface StoreOptions extends WriterOptions {
 export type StoreRequest =
   | {
       readonly kind: 'store';
-      readonly parcel: RawRequest;
-      readonly key?: string | undefined;
+      readonly raw: RawRequest;
+      readonly key: string | undefined;
       readonly nowMs: number;
     }
   /** Subscribes to new records that match a filter. A request without a filter unsubscribes. */
@@ -28,12 +29,13 @@ export interface Stored {
   readonly message: string;
 }
 
-export type StoreNotice =
-  | WriterEvent
-  /** `left` counts the matching records that were omitted because of the limit. */
-  | {
-      readonly type: 'tail';
-      readonly tail: number;
-      readonly records: readonly FoundLog[];
-      readonly left: number;
-    };
+/** New log records for a live tail. */
+export interface TailBatch {
+  readonly records: readonly FoundLog[];
+  /** The number of matching records that were omitted because of the limit. */
+  readonly left: number;
+}
+
+export type StoreNotice = WriterEvent | ({ readonly type: 'tail'; readonly tail: number } & TailBatch);
+
+export type StoreThread = Thread<StoreRequest, StoreNotice>;

@@ -50,8 +50,8 @@ export class Writer {
    */
   write(batches: readonly Batch[], nowMs: number): Refusals[] {
     const slice = this.#slice;
-    // Only once, or on a full disk every attempt would start another slice.
-    if (slice !== undefined && !this.#suits(slice.startMs, slice.bytes, nowMs)) this.close();
+    // This is checked only once, or on a full disk every attempt would start another slice.
+    if (slice !== undefined && !this.#isWritable(slice.startMs, slice.bytes, nowMs)) this.close();
     for (let isSecond = false; ; ) {
       try {
         const refused = this.#open(nowMs).write(batches, nowMs);
@@ -61,7 +61,7 @@ export class Writer {
       } catch (error) {
         const failure = sqliteFailure(error);
         if (failure === 'full' && this.#dropOldest('full-disk', nowMs)) continue;
-        if (failure !== 'damaged' || isSecond || this.#slice === undefined) throw notTaken(error);
+        if (failure !== 'damaged' || isSecond || this.#slice === undefined) throw writeFailure(error);
         isSecond = true;
         this.#observe({ type: 'damaged', startMs: this.#slice.startMs, error: describeError(error) });
         this.close();
@@ -98,7 +98,7 @@ export class Writer {
   /** Continues the latest slice after a restart, if possible. */
   #resume(nowMs: number): void {
     const [startMs, bytes = 0] = [...this.#closed].at(-1) ?? [];
-    if (startMs === undefined || !this.#suits(startMs, bytes, nowMs)) return;
+    if (startMs === undefined || !this.#isWritable(startMs, bytes, nowMs)) return;
     try {
       this.#slice = new Slice(this.#options.folder, startMs);
       this.#closed.delete(startMs);
@@ -107,10 +107,10 @@ export class Writer {
     }
   }
 
-  #suits(startMs: number, bytes: number, nowMs: number): boolean {
+  #isWritable(startMs: number, bytes: number, nowMs: number): boolean {
     const lengthMs = this.#isCrowded ? limits.crowdedSliceMs : limits.sliceMs;
-    const isItsTime = nowMs >= startMs - limits.aheadMs && nowMs < startMs + lengthMs;
-    return isItsTime && bytes < this.#roomBytes * limits.sliceShare;
+    const isCurrent = nowMs >= startMs - limits.aheadMs && nowMs < startMs + lengthMs;
+    return isCurrent && bytes < this.#roomBytes * limits.sliceShare;
   }
 
   /** The space available to all slices. On a disk smaller than the budget, one slice must not fill it. */
@@ -159,7 +159,7 @@ export class Writer {
   }
 }
 
-function notTaken(error: unknown): unknown {
+function writeFailure(error: unknown): unknown {
   if (sqliteFailure(error) === undefined) return error;
   const text = `The collector cannot write to its disk: ${describeError(error)}.`;
   return new HoldfastError('unavailable', text, { cause: error, retryAfterMs: limits.retryAfterMs });

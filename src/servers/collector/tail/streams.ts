@@ -5,24 +5,21 @@ import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { busy } from '../errors.ts';
 import { limits } from '../limits.ts';
 import type { LogFilter } from '../query/log-filter.ts';
-import type { StoreNotice, StoreRequest } from '../store/thread.ts';
-import type { Thread } from '../thread.ts';
-
-type TailNotice = Extract<StoreNotice, { readonly type: 'tail' }>;
+import type { StoreThread, TailBatch } from '../store/thread.ts';
 
 /**
  * Streams incoming log records as server-sent events. A client that does not keep up is notified and
  * disconnected, so that it delays no other.
  */
 export class TailStreams {
-  readonly #store: Thread<StoreRequest, StoreNotice>;
+  readonly #store: StoreThread;
   readonly #clock: Clock;
   readonly #log: Logger;
   readonly #open = new Map<number, ServerResponse>();
   #count = 0;
   #keepAlive: Timer | undefined;
 
-  constructor(store: Thread<StoreRequest, StoreNotice>, clock: Clock, log: Logger) {
+  constructor(store: StoreThread, clock: Clock, log: Logger) {
     this.#store = store;
     this.#clock = clock;
     this.#log = log;
@@ -31,19 +28,17 @@ export class TailStreams {
   /** Throws `resource_exhausted`, before any response is sent, if there are too many tails. */
   open(response: ServerResponse, filter: LogFilter): void {
     if (this.#open.size >= limits.tailsMax) throw busy(`${limits.tailsMax} tails are open`);
-    this.#count += 1;
-    const tail = this.#count;
+    const tail = ++this.#count;
     this.#open.set(tail, response);
     response.on('close', () => this.#drop(tail));
-    void this.#store.ask({ kind: 'tail', tail, filter }).then(() => {
+    void this.#store.request({ kind: 'tail', tail, filter }).then(() => {
       // The subscription is active now, so a client that has seen the headers misses no record.
-      if (!this.#open.has(tail)) return;
-      startEventStream(response);
+      if (this.#open.has(tail)) startEventStream(response);
     });
-    this.#keepAlive ??= this.#clock.setTimer(limits.keepAliveMs, () => this.#sendKeepAlive());
+    if (this.#keepAlive === undefined) this.#scheduleKeepAlive();
   }
 
-  deliver({ tail, records, left }: TailNotice): void {
+  deliver(tail: number, { records, left }: TailBatch): void {
     const response = this.#open.get(tail);
     if (response === undefined) return;
     if (response.writableLength > limits.tailUnreadBytesMax) {
@@ -72,15 +67,15 @@ export class TailStreams {
   }
 
   #drop(tail: number): void {
-    if (this.#open.delete(tail)) void this.#store.ask({ kind: 'tail', tail, filter: undefined });
+    if (this.#open.delete(tail)) void this.#store.request({ kind: 'tail', tail, filter: undefined });
   }
 
   /** Proxies close idle connections, and only a write detects a dead client. */
-  #sendKeepAlive(): void {
-    for (const response of this.#open.values()) if (response.headersSent) response.write(':\n\n');
-    this.#keepAlive =
-      this.#open.size === 0
-        ? undefined
-        : this.#clock.setTimer(limits.keepAliveMs, () => this.#sendKeepAlive());
+  #scheduleKeepAlive(): void {
+    this.#keepAlive = this.#clock.setTimer(limits.keepAliveMs, () => {
+      for (const response of this.#open.values()) if (response.headersSent) response.write(':\n\n');
+      if (this.#open.size > 0) this.#scheduleKeepAlive();
+      else this.#keepAlive = undefined;
+    });
   }
 }
