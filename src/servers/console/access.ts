@@ -1,4 +1,5 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
+import { parseCookie } from 'cookie';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { isAlwaysAnswered, isLoopback } from '../../application/service/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
@@ -24,7 +25,7 @@ export function guard(app: FastifyInstance, { token, host, port }: AccessOptions
   app.addHook('onRequest', async (request, reply) => {
     if (isAlwaysAnswered(request.url)) return;
     checkSource(request, host);
-    if (isToken(cookieOf(request, cookie))) return;
+    if (isToken(parseCookie(request.headers.cookie ?? '')[cookie])) return;
     if (!isToken((request.query as { readonly token?: unknown }).token)) return refuse(request, reply);
     reply.header('set-cookie', `${cookie}=${token()}; Path=/; HttpOnly; SameSite=Strict`);
   });
@@ -45,25 +46,20 @@ function checkSource({ headers, method }: FastifyRequest, host: string): void {
   throw new HoldfastError('permission_denied', 'Only the page of the console itself may request this.');
 }
 
-function cookieOf({ headers }: FastifyRequest, name: string): string | undefined {
-  const pairs = headers.cookie?.split(';').map((pair) => pair.trim()) ?? [];
-  return pairs.find((pair) => pair.startsWith(`${name}=`))?.slice(name.length + 1);
-}
-
-const how =
+const tokenNeededText =
   'This console needs its address with the token in it. holdfast up prints it below its table, ' +
   'as "See it all", and so does: npx holdfast console';
 
 function refuse({ headers }: FastifyRequest, reply: FastifyReply): FastifyReply {
-  if (!headers.accept?.includes('text/html')) throw new HoldfastError('unauthenticated', how);
+  if (!headers.accept?.includes('text/html')) throw new HoldfastError('unauthenticated', tokenNeededText);
   return reply
     .code(401)
     .type('text/html; charset=utf-8')
     .header('content-security-policy', "default-src 'none'; style-src 'unsafe-inline'")
-    .send(strangerPage);
+    .send(tokenNeededPage);
 }
 
-const strangerPage = `<!doctype html>
+const tokenNeededPage = `<!doctype html>
 <html lang="en">
 <meta charset="utf-8"><meta name="viewport" content="width=device-width">
 <title>Holdfast console: token needed</title>

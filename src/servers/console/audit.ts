@@ -1,53 +1,40 @@
 import { appendFileSync, mkdirSync, renameSync, statSync } from 'node:fs';
 import path from 'node:path';
+import type { Clock } from '../../foundation/host/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import { limits } from './limits.ts';
 
-export interface AuditEntry {
-  /** `kill toystore-order-3` */
-  readonly action: string;
-  /** The result in one sentence, or the reason for a refusal. */
-  readonly outcome: string;
-  /** The client's address. */
-  readonly from: string;
+/**
+ * Records an action such as `kill toystore-order-3`, the client's address, and the outcome of `work` or why
+ * it was refused. It passes the result of `work` on.
+ */
+export type Audit = <Body>(
+  action: string,
+  from: string,
+  work: Promise<Body>,
+  outcomeOf?: (body: Body) => string,
+) => Promise<Body>;
+
+/** Records actions in the log, and in `actions.log` in the data folder. */
+export function createAudit(folder: string | undefined, log: Logger, clock: Clock): Audit {
+  return async (action, from, work, outcomeOf = () => 'accepted') => {
+    const outcome = await work.then(outcomeOf, (error: unknown) => `refused: ${describeError(error)}`);
+    const entry = { action, outcome, from };
+    log.info('action', entry);
+    try {
+      if (folder !== undefined) append(folder, { at: new Date(clock.wallMs()).toISOString(), ...entry });
+    } catch (error) {
+      log.error({ error: `The audit log cannot be written: ${String(error)}` });
+    }
+    return work;
+  };
 }
 
-/** Records each action from the page, with its client, in `actions.log` in the data folder and in the log. */
-export class Audit {
-  readonly #file: string | undefined;
-  readonly #log: Logger;
-  readonly #wallMs: () => number;
-
-  constructor(folder: string | undefined, log: Logger, wallMs: () => number) {
-    this.#file = folder === undefined ? undefined : path.join(folder, 'actions.log');
-    this.#log = log;
-    this.#wallMs = wallMs;
-  }
-
-  /** Records the outcome of `work`, or why it was refused, and passes its result on. */
-  async record<Body>(
-    action: string,
-    from: string,
-    work: Promise<Body>,
-    outcomeOf: (body: Body) => string = () => 'accepted',
-  ): Promise<Body> {
-    const outcome = await work.then(outcomeOf, (error: unknown) => `refused: ${describeError(error)}`);
-    this.write({ action, outcome, from });
-    return work;
-  }
-
-  write(entry: AuditEntry): void {
-    this.#log.info('action', { ...entry });
-    if (this.#file === undefined) return;
-    try {
-      mkdirSync(path.dirname(this.#file), { recursive: true });
-      const { size } = statSync(this.#file, { throwIfNoEntry: false }) ?? { size: 0 };
-      if (size > limits.auditFileBytesMax) renameSync(this.#file, `${this.#file}.1`);
-      const line = JSON.stringify({ at: new Date(this.#wallMs()).toISOString(), ...entry });
-      appendFileSync(this.#file, `${line}\n`, { mode: 0o600 });
-    } catch (error) {
-      this.#log.error({ error: `The audit log cannot be written: ${String(error)}` });
-    }
-  }
+function append(folder: string, entry: object): void {
+  const file = path.join(folder, 'actions.log');
+  mkdirSync(folder, { recursive: true });
+  const size = statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+  if (size > limits.auditFileBytesMax) renameSync(file, `${file}.1`);
+  appendFileSync(file, `${JSON.stringify(entry)}\n`, { mode: 0o600 });
 }

@@ -10,15 +10,11 @@ export interface ServiceContract {
   readonly events?: EventsStatus | undefined;
 }
 
-export function addContracts(app: FastifyInstance, instanceClient: InstanceClient): void {
+export function addContracts(app: FastifyInstance, client: InstanceClient): void {
   app.get<{ Params: { service: string } }>('/api/contracts/:service', async ({ params: { service } }) => {
-    const first = async <Response>(path: string): Promise<Response | undefined> =>
-      Object.values(await instanceClient.each<Response>(service, path)).find(
-        (each): each is Response => typeof each !== 'string',
-      );
     const [api, events] = await Promise.all([
-      first<ServiceContract>(operationsPath),
-      first<EventsStatus>(eventsPath),
+      client.first<ServiceContract>(service, operationsPath),
+      client.first<EventsStatus>(service, eventsPath),
     ]);
     return { operations: api?.operations, events } satisfies ServiceContract;
   });

@@ -21,10 +21,8 @@ export function deployedPlatform(place: ClusterPlace, clock: Clock): Platform {
     processes() {
       const atMs = clock.nowMs();
       if (last === undefined || atMs - last.atMs >= limits.metricsPeriodMs) {
-        last = {
-          atMs,
-          listing: registeredProcesses(place).then((processes) => ({ processes, events: [] })),
-        };
+        const listing = registeredProcesses(place).then((processes) => ({ processes, events: [] }));
+        last = { atMs, listing };
       }
       return last.listing;
     },
@@ -32,6 +30,6 @@ export function deployedPlatform(place: ClusterPlace, clock: Clock): Platform {
     act: refuse,
     startDrill: refuse,
     stopDrill: refuse,
-    followDrills: () => () => {},
+    async *drillEvents() {},
   };
 }

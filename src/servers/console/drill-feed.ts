@@ -7,14 +7,14 @@ import type { StreamEvents } from './wire.ts';
 export interface DrillFeedOptions {
   readonly platform: Platform;
   readonly clock: Clock;
-  readonly onEvent: (news: StreamEvents['drill']) => void;
+  readonly onEvent: (update: StreamEvents['drill']) => void;
 }
 
 /** The events of the current or last drill, whichever client started it. */
 export class DrillFeed {
   readonly #options: DrillFeedOptions;
   #events: DrillEvent[] = [];
-  #end: () => void = () => {};
+  readonly #closing = new AbortController();
   #pause: Timer | undefined;
 
   constructor(options: DrillFeedOptions) {
@@ -25,30 +25,28 @@ export class DrillFeed {
     return this.#events;
   }
 
+  /** Follows the drills until it is closed, and reconnects whenever the connection ends. */
   follow(): void {
-    const { platform, clock } = this.#options;
-    // Each new connection replays all events of the last drill.
-    let isFirst = true;
-    this.#end = platform.followDrills(
-      (event) => {
-        this.#take(event, isFirst || event.type === 'begun');
-        isFirst = false;
-      },
-      () => {
-        this.#pause = clock.setTimer(limits.followPauseMs, () => this.follow());
-      },
-    );
+    const reconnect = (): void => {
+      if (this.#closing.signal.aborted) return;
+      this.#pause = this.#options.clock.setTimer(limits.followPauseMs, () => this.follow());
+    };
+    this.#read().then(reconnect, reconnect);
   }
 
   close(): void {
-    this.#end();
+    this.#closing.abort();
     this.#pause?.cancel();
   }
 
-  #take(event: DrillEvent, isAll: boolean): void {
-    if (isAll) this.#events = [];
-    this.#events.push(event);
-    if (this.#events.length > limits.drillEventsMax) this.#events.shift();
-    this.#options.onEvent({ isAll, events: [event] });
+  async #read(): Promise<void> {
+    // Each new connection replays all events of the last drill.
+    let isFirst = true;
+    for await (const event of this.#options.platform.drillEvents(this.#closing.signal)) {
+      const isAll = isFirst || event.type === 'begun';
+      isFirst = false;
+      this.#events = [...(isAll ? [] : this.#events), event].slice(-limits.drillEventsMax);
+      this.#options.onEvent({ isAll, events: [event] });
+    }
   }
 }

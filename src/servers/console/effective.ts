@@ -10,12 +10,11 @@ export interface EffectiveConfig {
   readonly gateway: GatewayState | null;
 }
 
-export function addEffectiveConfig(app: FastifyInstance, instanceClient: InstanceClient): void {
+export function addEffectiveConfig(app: FastifyInstance, client: InstanceClient): void {
   app.get<{ Params: { service: string } }>('/api/config/:service', async ({ params: { service } }) => {
-    const instances = await instanceClient.each<Settings>(service, '/_holdfast/settings');
-    const states =
-      service === 'gateway' ? await instanceClient.each<GatewayState>(service, '/_holdfast/gateway') : {};
-    const gateway = Object.values(states).find((state) => typeof state !== 'string');
+    const instances = await client.each<Settings>(service, '/_holdfast/settings');
+    const gateway =
+      service === 'gateway' ? await client.first<GatewayState>(service, '/_holdfast/gateway') : null;
     return { instances, gateway: gateway ?? null } satisfies EffectiveConfig;
   });
 }

@@ -1,37 +1,85 @@
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { ask, isRunning, type ProcessRow } from '../../operations/control/index.ts';
+import { servicesWith } from './core/services.ts';
+import { readOnlyText } from './deployed.ts';
 import { limits } from './limits.ts';
+import type { Poller } from './poller.ts';
 
 export interface InstanceClientOptions {
-  readonly processesOf: (service: string) => readonly ProcessRow[];
+  readonly poller: Poller;
   readonly clusterKey: string | undefined;
+  readonly isReadOnly: boolean;
 }
 
 /** The response of each instance, or an error message if there is none. */
 export type InstanceResponses<Body> = Readonly<Record<string, Body | string>>;
 
-/** Queries all instances of a service on demand. */
+/** Sends requests to the instances of a service on demand. */
 export class InstanceClient {
-  readonly #options: InstanceClientOptions;
+  readonly options: InstanceClientOptions;
 
   constructor(options: InstanceClientOptions) {
-    this.#options = options;
+    this.options = options;
   }
 
   /** Throws `not_found` when there is no such service. */
-  async each<Body>(service: string, path: string): Promise<InstanceResponses<Body>> {
-    const { processesOf, clusterKey: key = '' } = this.#options;
-    const rows = processesOf(service);
+  instancesOf(service: string): readonly ProcessRow[] {
+    const rows = this.options.poller.processesOf(service);
     if (rows.length === 0) throw new HoldfastError('not_found', `There is no service ${service}.`);
-    const responses = rows.map(async (row) => {
-      const { instance, host, port, state } = row;
-      if (!isRunning(row)) return [instance, `It is ${state}.`] as const;
-      const response = ask<Body>({ host, port, key, path, waitMs: limits.lookTimeoutMs });
-      return [
-        instance,
-        await response.catch((error) => `It reports nothing: ${describeError(error)}`),
-      ] as const;
+    return rows;
+  }
+
+  request<Body>({ host, port }: ProcessRow, path: string, body?: unknown): Promise<Body> {
+    const { clusterKey: key = '' } = this.options;
+    return ask({ host, port, key, path, body, waitMs: limits.instanceTimeoutMs });
+  }
+
+  /** Queries all instances of a service. */
+  async each<Body>(service: string, path: string): Promise<InstanceResponses<Body>> {
+    const responses = this.instancesOf(service).map(async (row) => {
+      if (!isRunning(row)) return [row.instance, `It is ${row.state}.`];
+      const onFailure = (error: unknown): string => `It reports nothing: ${describeError(error)}`;
+      return [row.instance, await this.request(row, path).catch(onFailure)];
     });
     return Object.fromEntries(await Promise.all(responses));
   }
+
+  /** Returns the response of the first instance that has one. */
+  async first<Body>(service: string, path: string): Promise<Body | undefined> {
+    const responses = Object.values(await this.each<Body>(service, path));
+    return responses.find((each): each is Body => typeof each !== 'string');
+  }
+
+  /** Reaches the state that all instances of a service share, through any one that is ready. */
+  async any<Body>(service: string, path: string, body?: unknown): Promise<Body> {
+    const { poller, isReadOnly } = this.options;
+    if (body !== undefined && isReadOnly) throw new HoldfastError('permission_denied', readOnlyText);
+    return this.request(readyIn(poller.processesOf(service), service), path, body);
+  }
+
+  /**
+   * Collects an item or a list from each service that reports a metric with this name prefix. A service that
+   * does not respond adds a sentence to `problems`.
+   */
+  async gather<Item>(
+    metric: string,
+    path: string,
+    problems: string[],
+  ): Promise<(Item & { service: string })[]> {
+    const services = servicesWith(Object.values(this.options.poller.tables.instances), metric);
+    const lists = services.map((service) =>
+      this.any<Item | Item[]>(service, path).then(
+        (body) => (Array.isArray(body) ? body : [body]).map((item) => ({ service, ...item })),
+        (error: unknown) => void problems.push(`${service}: ${describeError(error)}`),
+      ),
+    );
+    return (await Promise.all(lists)).flatMap((list) => list ?? []);
+  }
+}
+
+/** Returns the first ready instance of a service, or throws `unavailable`. */
+export function readyIn(instances: readonly ProcessRow[], service: string): ProcessRow {
+  const row = instances.find(({ state }) => state === 'ready');
+  if (row === undefined) throw new HoldfastError('unavailable', `No instance of ${service} is ready.`);
+  return row;
 }

@@ -5,9 +5,9 @@ export const limits = {
   /** How often the metrics of each instance are scraped. */
   metricsPeriodMs: 1_000,
   /** Caps the scrape rate: with more instances, the period grows. */
-  looksPerSMax: 50,
-  looksAtOnceMax: 16,
-  lookTimeoutMs: 1_500,
+  scrapesPerSMax: 50,
+  scrapesAtOnceMax: 16,
+  instanceTimeoutMs: 1_500,
   metricsBytesMax: 8 * 1024 * 1024,
   /** Metrics older than this many periods are no longer shown as current. */
   metricsPeriodsMax: 4,

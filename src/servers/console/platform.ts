@@ -1,5 +1,5 @@
 import { createInterface } from 'node:readline';
-import { describeError, HoldfastError, keyHeader } from '../../foundation/std/index.ts';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import {
   type ActRequest,
   type ActResponse,
@@ -7,6 +7,7 @@ import {
   type DrillEvent,
   type DrillRequest,
   isRefused,
+  openResponse,
   type ProcessList,
   paths,
   type StopResponse,
@@ -17,9 +18,6 @@ import type { Control } from './settings.ts';
 
 /** What runs the processes that the console shows. */
 export type Platform = Pick<UpPlatform, keyof UpPlatform>;
-
-// An import would also load Node's own WebSocket and fetch client.
-const { request } = process.getBuiltinModule('node:http');
 
 /** The client of this console's `holdfast up`. All methods reject with a short message if it has exited. */
 export class UpPlatform {
@@ -50,35 +48,10 @@ export class UpPlatform {
     return this.#request(paths.drillStop, {}, limits.drillStopTimeoutMs);
   }
 
-  /**
-   * Subscribes to the events of the current or last drill and all later ones, and reports a lost connection.
-   * Returns a function that unsubscribes without such a report.
-   */
-  followDrills(onEvent: (event: DrillEvent) => void, ended: () => void): () => void {
-    const { port, key } = this.#control;
-    const sent = request({
-      host: '127.0.0.1',
-      port,
-      path: paths.drillEvents,
-      headers: { [keyHeader]: key },
-      agent: false,
-    });
-    sent.on('error', () => {});
-    sent.on('close', ended);
-    sent.on('response', (response) => {
-      const lines = createInterface({ input: response });
-      lines.on('line', (line) => {
-        if (line !== '') onEvent(JSON.parse(line) as DrillEvent);
-      });
-      // An error also closes the connection, which `ended` reports.
-      response.on('error', () => {});
-      lines.on('error', () => {});
-    });
-    sent.end();
-    return () => {
-      sent.off('close', ended);
-      sent.destroy();
-    };
+  /** Yields the events of the current or last drill and all later ones, until the connection ends. */
+  async *drillEvents(signal: AbortSignal): AsyncGenerator<DrillEvent> {
+    const response = await openResponse({ ...this.#control, path: paths.drillEvents }, signal);
+    for await (const line of createInterface(response)) if (line !== '') yield JSON.parse(line);
   }
 
   async #request<Body>(

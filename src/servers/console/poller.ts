@@ -2,20 +2,14 @@ import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import type { Clock, Timer } from '../../foundation/host/index.ts';
 import { jsonOrUndefined } from '../../foundation/std/index.ts';
 import type { UpstreamState } from '../../network/calls/index.ts';
-import {
-  type DrillEvent,
-  isRunning,
-  type ProcessList,
-  type ProcessRow,
-  urlOf,
-} from '../../operations/control/index.ts';
+import { type DrillEvent, isRunning, type ProcessRow, urlOf } from '../../operations/control/index.ts';
 import { differenceOf, isEmpty, noTables } from './core/difference.ts';
 import { History } from './core/history.ts';
 import { activityBetween, parseSnapshot } from './core/metrics-snapshot.ts';
 import { processOf, type Scrape, tablesOf } from './core/tables.ts';
 import { limits } from './limits.ts';
 import type { Platform } from './platform.ts';
-import type { Delta, Mark, Past, Tables } from './wire.ts';
+import type { Delta, Mark, Tables } from './wire.ts';
 
 export interface PollerOptions {
   readonly platform: Platform;
@@ -32,11 +26,11 @@ export interface PollerOptions {
  * a user comes to look.
  */
 export class Poller {
+  readonly history = new History();
   readonly #options: PollerOptions;
   readonly #scrapes = new Map<string, Scrape>();
   readonly #scraping = new Set<string>();
-  readonly #history = new History();
-  readonly #timers = new Map<string, Timer>();
+  readonly #timers = new Set<Timer>();
   #processes: readonly ProcessRow[] = [];
   #tables: Tables = noTables;
   /** Keyed by time and text, because some events are reported more than once. */
@@ -50,21 +44,13 @@ export class Poller {
   }
 
   start(): void {
-    this.#every(
-      'processes',
-      () => limits.processesPeriodMs,
-      () => this.#pollPlatform(),
-    );
-    this.#every(
-      'figures',
-      () => this.#periodMs,
-      () => this.#pollInstances(),
-    );
+    void this.#repeat(() => this.#pollPlatform(), limits.processesPeriodMs);
+    void this.#repeat(() => this.#pollInstances());
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const timer of this.#timers.values()) timer.cancel();
+    for (const timer of this.#timers) timer.cancel();
   }
 
   get tables(): Tables {
@@ -78,11 +64,6 @@ export class Poller {
 
   get isPlatformThere(): boolean {
     return this.#isThere;
-  }
-
-  /** Returns the history, or undefined before the first poll. */
-  past(): Past | undefined {
-    return this.#history.past();
   }
 
   processesOf(service: string): readonly ProcessRow[] {
@@ -105,49 +86,34 @@ export class Poller {
     this.#marks.set(`${mark.atMs} ${mark.text}`, mark);
   }
 
-  #every(name: string, periodMs: () => number, work: () => Promise<void>): void {
-    const again = (): void => {
-      if (this.#isClosed) return;
-      const { clock } = this.#options;
+  /** Starts `work` once per period, which by default is that of scraping. */
+  async #repeat(work: () => Promise<void>, periodMs?: number): Promise<void> {
+    const { clock } = this.#options;
+    while (!this.#isClosed) {
       const startedMs = clock.nowMs();
-      void work().then(() => {
-        if (this.#isClosed) return;
-        const restMs = Math.max(0, periodMs() - (clock.nowMs() - startedMs));
-        this.#timers.set(name, clock.setTimer(restMs, again));
-      });
-    };
-    again();
+      await work();
+      await this.#sleep(Math.max(0, startedMs + (periodMs ?? this.#periodMs) - clock.nowMs()));
+    }
   }
 
   /** Grows with the number of instances, so that the cost of scraping stays constant. */
   get #periodMs(): number {
-    return Math.max(limits.metricsPeriodMs, (this.#processes.length * 1_000) / limits.looksPerSMax);
+    return Math.max(limits.metricsPeriodMs, (this.#processes.length * 1_000) / limits.scrapesPerSMax);
   }
 
   async #pollPlatform(): Promise<void> {
-    let list: Pick<ProcessList, 'processes' | 'events'> | undefined;
-    try {
-      list = await this.#options.platform.processes();
-    } catch {
-      // Reported below: viewers have to know that the data is stale.
-    }
+    const list = await this.#options.platform.processes().catch(() => undefined);
     const isThere = list !== undefined;
     if (isThere !== this.#isThere) {
       this.#isThere = isThere;
       this.#options.platformThere(isThere);
     }
     if (list === undefined) return;
-    const before = new Map(this.#processes.map((row) => [row.instance, row]));
     for (const event of list.events) this.#mark(event);
     const listed = new Set(list.processes.map(({ instance }) => instance));
     // In a deployment, instances leave for good.
     for (const instance of this.#scrapes.keys()) if (!listed.has(instance)) this.#scrapes.delete(instance);
-    const hasChanged =
-      listed.size !== before.size ||
-      list.processes.some((row) => {
-        const earlier = before.get(row.instance);
-        return earlier?.state !== row.state || processOf(earlier) !== processOf(row);
-      });
+    const hasChanged = statesOf(list.processes) !== statesOf(this.#processes);
     this.#processes = list.processes;
     // Before the first scrape every instance would look unresponsive.
     if (this.#scrapes.size === 0) await this.#pollInstances();
@@ -164,15 +130,18 @@ export class Poller {
       for (let row = waiting.shift(); row !== undefined; row = waiting.shift()) await this.#scrape(row);
     };
     // A hung instance delays the others by at most one period.
-    const done = Promise.all(Array.from({ length: limits.looksAtOnceMax }, scrapeWaiting));
-    await Promise.race([done, this.#pass(this.#periodMs)]);
+    const done = Promise.all(Array.from({ length: limits.scrapesAtOnceMax }, scrapeWaiting));
+    await Promise.race([done, this.#sleep(this.#periodMs)]);
     this.#publish();
   }
 
-  #pass(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.#timers.set('pass', this.#options.clock.setTimer(ms, resolve));
-    });
+  async #sleep(ms: number): Promise<void> {
+    if (this.#isClosed) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const timer = this.#options.clock.setTimer(ms, resolve);
+    this.#timers.add(timer);
+    await promise;
+    this.#timers.delete(timer);
   }
 
   async #scrape(row: ProcessRow): Promise<void> {
@@ -207,7 +176,7 @@ export class Poller {
     const { clusterKey } = this.#options;
     const response = await fetch(urlOf(row) + path, {
       headers: keyHeaders(clusterKey),
-      signal: AbortSignal.timeout(limits.lookTimeoutMs),
+      signal: AbortSignal.timeout(limits.instanceTimeoutMs),
     });
     const text = await response.text();
     return response.ok && text.length <= limits.metricsBytesMax ? text : undefined;
@@ -222,16 +191,22 @@ export class Poller {
         .slice(-limits.marksMax),
     );
     const oldestMs = atMs - this.#periodMs * limits.metricsPeriodsMax;
-    const picture = tablesOf(this.#processes, this.#scrapes, oldestMs);
-    const tables = { ...picture, marks: Object.fromEntries(this.#marks) };
+    const rows = tablesOf(this.#processes, this.#scrapes, oldestMs);
+    const tables = { ...rows, marks: Object.fromEntries(this.#marks) };
     const delta = differenceOf(this.#tables, tables, atMs);
-    if (!isEmpty(delta)) this.#history.add(atMs, tables);
+    if (!isEmpty(delta)) this.history.add(atMs, tables);
     this.#tables = tables;
     this.#polledAtMs = atMs;
     // An empty delta serves as a heartbeat.
     this.#options.changed(delta);
   }
 }
+
+const statesOf = (rows: readonly ProcessRow[]): string =>
+  rows
+    .map((row) => `${row.instance} ${row.state} ${processOf(row)}`)
+    .sort()
+    .join();
 
 /** Returns none for a third-party program's catch-all response, such as its page or its own JSON. */
 function upstreamsIn(text = ''): readonly UpstreamState[] {

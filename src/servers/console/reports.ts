@@ -12,11 +12,12 @@ export type ReportSummary = Pick<
 
 /** The last report of each drill and system, the latest first. */
 export function listReports(folder: string | undefined): readonly ReportSummary[] {
-  const names = folder === undefined ? [] : namesIn(folder).slice(0, limits.reportsMax);
-  return names
+  if (folder === undefined) return [];
+  return namesIn(folder)
+    .slice(0, limits.reportsMax)
     .flatMap((name): ReportSummary[] => {
       try {
-        const report = JSON.parse(readFileSync(path.join(folder ?? '', name), 'utf8')) as DrillReport;
+        const report = JSON.parse(readFileSync(path.join(folder, name), 'utf8')) as DrillReport;
         const { drill, system, startedAt, ok, operations, errors, longestStallMs } = report;
         if (typeof startedAt !== 'string') return [];
         return [{ drill, system, startedAt, ok, operations, errors, longestStallMs }];

@@ -1,4 +1,4 @@
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance } from 'fastify';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { actions } from '../../operations/control/index.ts';
 import type { Audit } from './audit.ts';
@@ -13,7 +13,6 @@ export interface RouteParts {
   readonly poller: Poller;
   readonly viewers: Viewers;
   readonly drills: DrillFeed;
-  readonly audit: Audit;
   readonly reports: string | undefined;
 }
 
@@ -29,7 +28,7 @@ export function addReads(app: FastifyInstance, parts: RouteParts): void {
     ]);
     reply.hijack();
   });
-  app.get('/api/past', () => poller.past() ?? {});
+  app.get('/api/past', () => poller.history.past() ?? {});
   app.get('/api/systems', () => platform.systems());
   app.get('/api/reports', () => ({ reports: listReports(reports) }));
   app.get<{ Params: { name: string } }>('/reports/:name', ({ params: { name } }, reply) => {
@@ -44,42 +43,34 @@ export function addReads(app: FastifyInstance, parts: RouteParts): void {
 }
 
 /** Registers the routes that change state. Each request is audited, even if it is rejected. */
-export function addActions(app: FastifyInstance, { platform, audit }: RouteParts): void {
+export function addActions(app: FastifyInstance, platform: Platform, audit: Audit): void {
   app.post('/api/act', (request) => {
-    const { action, names } = fieldsOf(request);
+    const { action, names } = Object(request.body);
     const known = actions.find((each) => each === action);
-    if (known === undefined || !isNames(names)) throw wrong('{"action":"kill","names":["echo-a-1"]}');
+    if (known === undefined || !isNames(names)) throw malformed('{"action":"kill","names":["echo-a-1"]}');
     const text = `${known} ${names.join(' ')}`;
-    return audit.record(text, request.ip, platform.act({ action: known, names }), ({ results }) =>
+    return audit(text, request.ip, platform.act({ action: known, names }), ({ results }) =>
       results.map((each) => each.text).join(' '),
     );
   });
 
   app.post('/api/drill', (request) => {
-    const { drill, system } = fieldsOf(request);
+    const { drill, system } = Object(request.body);
     if (typeof drill !== 'string' || typeof system !== 'string')
-      throw wrong('{"drill":"kill","system":"kvs"}');
-    return audit.record(
-      `drill ${drill} ${system}`,
-      request.ip,
-      platform.startDrill({ drill, system }),
-      () => 'begun',
-    );
+      throw malformed('{"drill":"kill","system":"kvs"}');
+    const started = platform.startDrill({ drill, system });
+    return audit(`drill ${drill} ${system}`, request.ip, started, () => 'begun');
   });
 
   app.post('/api/drill/stop', (request) =>
-    audit.record('drill stop', request.ip, platform.stopDrill(), ({ stopped }) =>
+    audit('drill stop', request.ip, platform.stopDrill(), ({ stopped }) =>
       stopped === null ? 'none ran' : `stopped ${stopped.drill} of ${stopped.system}`,
     ),
   );
 }
 
-function fieldsOf({ body }: FastifyRequest): Readonly<Record<string, unknown>> {
-  return typeof body === 'object' && body !== null ? (body as Readonly<Record<string, unknown>>) : {};
-}
-
 const isNames = (value: unknown): value is string[] =>
   Array.isArray(value) && value.length > 0 && value.every((each) => typeof each === 'string');
 
-const wrong = (form: string): HoldfastError =>
+export const malformed = (form: string): HoldfastError =>
   new HoldfastError('invalid_argument', `The body must be like ${form}.`);

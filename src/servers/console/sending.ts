@@ -11,11 +11,13 @@ import {
 import type { JsonSchema } from '../../application/api/schemas/index.ts';
 import { describeError, HoldfastError, operationsPath } from '../../foundation/std/index.ts';
 import type { RequestOptions } from '../../network/calls/index.ts';
-import { ask, type ProcessRow } from '../../operations/control/index.ts';
+import type { ProcessRow } from '../../operations/control/index.ts';
+import type { Audit } from './audit.ts';
 import type { ServiceContract } from './contracts.ts';
 import { readOnlyText } from './deployed.ts';
+import { type InstanceClient, readyIn } from './instance-client.ts';
 import { limits } from './limits.ts';
-import type { OperatingParts } from './operating.ts';
+import { malformed } from './routes.ts';
 
 /** What the APIs screen asks the console to send. */
 export interface FormRequest {
@@ -37,28 +39,25 @@ export interface FormResponse {
 }
 
 /** The page names a service and an operation. The address, method and path never come from the page. */
-export function addSending(app: FastifyInstance, parts: OperatingParts): void {
+export function addSending(app: FastifyInstance, instances: InstanceClient, audit: Audit): void {
   app.post<{ Params: { service: string; name: string } }>(
     '/api/contracts/:service/:name',
     ({ params: { service, name }, body, ip }) =>
-      parts.audit.record(`request ${service}.${name}`, ip, sendOperation(parts, service, name, body)),
+      audit(`request ${service}.${name}`, ip, sendOperation(instances, service, name, body)),
   );
 }
 
 async function sendOperation(
-  { processesOf, clusterKey, isReadOnly }: OperatingParts,
+  instances: InstanceClient,
   service: string,
   name: string,
   body: unknown,
 ): Promise<FormResponse> {
+  const { clusterKey, isReadOnly } = instances.options;
   if (isReadOnly) throw new HoldfastError('permission_denied', readOnlyText);
   const { input, user, headers } = formRequestOf(body);
-  const rows = processesOf(service);
-  if (rows.length === 0) throw new HoldfastError('not_found', `There is no service ${service}.`);
-  const row = rows.find(({ state }) => state === 'ready');
-  if (row === undefined) throw new HoldfastError('unavailable', `No instance of ${service} is ready.`);
-  const place = { host: row.host, port: row.port, key: clusterKey ?? '', waitMs: limits.lookTimeoutMs };
-  const { operations = [] } = await ask<ServiceContract>({ ...place, path: operationsPath });
+  const row = readyIn(instances.instancesOf(service), service);
+  const { operations = [] } = await instances.request<ServiceContract>(row, operationsPath);
   if (operations.find((each) => each.name === name)?.request === undefined) {
     throw new HoldfastError('not_found', `${service} has no operation ${name} that a form can send.`);
   }
@@ -82,8 +81,7 @@ const reservedHeaders =
 function formRequestOf(body: unknown): FormRequest {
   const { input, user, headers = {} } = Object(body) as FormRequest;
   if ((user !== undefined && typeof user !== 'string') || headers?.constructor !== Object) {
-    const form = '{"input":{},"user":"ada","headers":{"x-page":"2"}}';
-    throw new HoldfastError('invalid_argument', `The body must be like ${form}.`);
+    throw malformed('{"input":{},"user":"ada","headers":{"x-page":"2"}}');
   }
   for (const [name, value] of Object.entries(headers)) {
     if (!/^[\w-]+$/.test(name) || reservedHeaders.test(name) || !/^[ -~]*$/.test(String(value))) {

@@ -2,7 +2,7 @@ import { defineService, type ServiceDefinition } from '../../application/service
 import { clusterTls, secureConnectionsTo } from '../../foundation/tls/index.ts';
 import { consoleTokenOf } from '../../operations/control/index.ts';
 import { guard } from './access.ts';
-import { Audit } from './audit.ts';
+import { createAudit } from './audit.ts';
 import { addContracts } from './contracts.ts';
 import { deployedPlatform } from './deployed.ts';
 import { DrillFeed } from './drill-feed.ts';
@@ -45,36 +45,26 @@ export function consoleService(): ServiceDefinition {
       const drills = new DrillFeed({
         platform,
         clock,
-        onEvent: (news) => {
-          for (const event of news.events) poller.noteDrill(event);
-          viewers.broadcast('drill', news);
+        onEvent: (update) => {
+          for (const event of update.events) poller.noteDrill(event);
+          viewers.broadcast('drill', update);
         },
       });
-      const audit = new Audit(env.dataFolder, log, () => clock.wallMs());
-      const parts = { platform, poller, viewers, drills, audit, reports };
+      const audit = createAudit(env.dataFolder, log, clock);
       // In a deployment, a token that is derived from a key is replaced with that key.
       const isDerived = control === undefined && token === consoleTokenOf(env.variables.CLUSTER_KEY ?? '');
       const currentToken = (): string => (isDerived ? consoleTokenOf(env.clusterKey ?? '') : token);
       guard(app, { token: currentToken, host: env.host, port: env.port });
-      addReads(app, parts);
-      addActions(app, parts);
+      addReads(app, { platform, poller, viewers, drills, reports });
+      addActions(app, platform, audit);
       const endTails = addTelemetry(app, { collector: () => poller.addressOf('collector'), clusterKey });
-      const processesOf = (service: string) => poller.processesOf(service);
-      const instanceClient = new InstanceClient({ processesOf, clusterKey });
+      const instanceClient = new InstanceClient({ poller, clusterKey, isReadOnly: !control });
       addEffectiveConfig(app, instanceClient);
       addKeyVersions(app, instanceClient);
       addContracts(app, instanceClient);
-      const servicesWith = (metric: string): Set<string> => {
-        const rows = Object.values(poller.tables.instances);
-        const has = (name: string): boolean => name.startsWith(metric);
-        return new Set(
-          rows.flatMap(({ service, protocol }) => (Object.keys(protocol).some(has) ? service : [])),
-        );
-      };
-      const operating = { servicesWith, processesOf, clusterKey, audit, isReadOnly: !control };
-      addTransactions(app, operating);
-      addJobs(app, operating);
-      addSending(app, operating);
+      addTransactions(app, instanceClient, audit);
+      addJobs(app, instanceClient, audit);
+      addSending(app, instanceClient, audit);
       addPage(app);
       poller.start();
       drills.follow();

@@ -1,7 +1,8 @@
 import type { FastifyInstance } from 'fastify';
 import type { HeldLocks, TransactionDetails } from '../../application/transactions/index.ts';
-import { describeError, locksPath, transactionsPath } from '../../foundation/std/index.ts';
-import { type OperatingParts, senderOf } from './operating.ts';
+import { locksPath, transactionsPath } from '../../foundation/std/index.ts';
+import type { Audit } from './audit.ts';
+import type { InstanceClient } from './instance-client.ts';
 
 export type ListedTransaction = TransactionDetails & { readonly service: string };
 
@@ -12,24 +13,13 @@ export interface TransactionList {
   readonly problems: readonly string[];
 }
 
-export function addTransactions(app: FastifyInstance, parts: OperatingParts): void {
-  const { servicesWith } = parts;
-  const send = senderOf(parts);
+export function addTransactions(app: FastifyInstance, client: InstanceClient, audit: Audit): void {
   app.get<{ Querystring: { state?: string } }>('/api/transactions', async ({ query: { state } }) => {
     const problems: string[] = [];
-    const gather = async <Item>(metric: string, path: string): Promise<(Item & { service: string })[]> => {
-      const lists = [...servicesWith(metric)].map((service) =>
-        send<Item[]>(service, path).then(
-          (list) => list.map((each) => ({ service, ...each })),
-          (error: unknown) => void problems.push(`${service}: ${describeError(error)}`),
-        ),
-      );
-      return (await Promise.all(lists)).flatMap((list) => list ?? []);
-    };
     const query = state ? `?${new URLSearchParams({ state })}` : '';
     const [transactions, locks] = await Promise.all([
-      gather<TransactionDetails>('transactions.stuck', transactionsPath + query),
-      gather<HeldLocks>('transactions.lock', locksPath),
+      client.gather<TransactionDetails>('transactions.stuck', transactionsPath + query, problems),
+      client.gather<HeldLocks>('transactions.lock', locksPath, problems),
     ]);
     const rank = (each: TransactionDetails): number => Number(each.state === 'stuck');
     transactions.sort((a, b) => rank(b) - rank(a) || b.createdMs - a.createdMs);
@@ -37,15 +27,11 @@ export function addTransactions(app: FastifyInstance, parts: OperatingParts): vo
   });
   type ById = { Params: { service: string; id: string } };
   const one = '/api/transactions/:service/:id(^[0-9a-f]+$)';
-  app.get<ById>(one, ({ params: { service, id } }) => send(service, `${transactionsPath}/${id}`));
+  app.get<ById>(one, ({ params: { service, id } }) => client.any(service, `${transactionsPath}/${id}`));
   for (const action of ['retry', 'cancel', 'skip', 'abort', 'release']) {
     app.post<ById>(`${one}/${action}`, async ({ params: { service, id }, body, ip }) => {
-      const sent = send(
-        service,
-        `${action === 'release' ? locksPath : transactionsPath}/${id}/${action}`,
-        body ?? {},
-      );
-      return parts.audit.record(`transactions ${action} ${id}`, ip, sent);
+      const path = `${action === 'release' ? locksPath : transactionsPath}/${id}/${action}`;
+      return audit(`transactions ${action} ${id}`, ip, client.any(service, path, body ?? {}));
     });
   }
 }

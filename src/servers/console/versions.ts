@@ -12,13 +12,13 @@ interface VersionResponse {
   readonly version: KeyVersion | null;
 }
 
-export function addKeyVersions(app: FastifyInstance, instanceClient: InstanceClient): void {
+export function addKeyVersions(app: FastifyInstance, client: InstanceClient): void {
   app.get<{ Params: { service: string }; Querystring: { key?: unknown } }>(
     '/api/versions/:service',
     async ({ params: { service }, query: { key } }) => {
       if (typeof key !== 'string') throw new HoldfastError('invalid_argument', 'Name one key: ?key=a');
       const path = `/_holdfast/version?key=${encodeURIComponent(key)}`;
-      return { replicas: await instanceClient.each<VersionResponse>(service, path) } satisfies KeyVersions;
+      return { replicas: await client.each<VersionResponse>(service, path) } satisfies KeyVersions;
     },
   );
 }

@@ -32,6 +32,15 @@ export function isEmpty({ set, gone }: Delta): boolean {
   return Object.keys(set).length === 0 && Object.keys(gone).length === 0;
 }
 
+/** Whether an instance was added or removed, changed its state, or gained or lost a caller's concern. */
+export const hasNewState = (earlier: Tables, later: Tables): boolean =>
+  statesOf(earlier) !== statesOf(later);
+
+const statesOf = ({ instances }: Tables): string =>
+  Object.values(instances)
+    .map(({ instance, state, doubts }) => `${instance} ${state} ${doubts.length}`)
+    .join();
+
 /** Rows are small and always serialise in the same order, so their JSON can be compared. */
 function isSame(row: unknown, before: unknown): boolean {
   return row === before || (before !== undefined && JSON.stringify(row) === JSON.stringify(before));

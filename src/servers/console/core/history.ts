@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
-import type { Delta, InstanceRow, Past, Table, Tables } from '../wire.ts';
-import { applied, differenceOf, isEmpty, noTables } from './difference.ts';
+import type { Delta, Past, Tables } from '../wire.ts';
+import { applied, differenceOf, hasNewState, isEmpty, noTables } from './difference.ts';
 
 /**
  * The last minutes, as an initial state and its changes. Service metrics are kept at every poll, for charts.
@@ -20,9 +20,7 @@ export class History {
       this.#last = tables;
       return;
     }
-    const isWhole =
-      atMs - this.#wholeAtMs >= limits.historyStepMs ||
-      statesOf(tables.instances) !== statesOf(this.#last.instances);
+    const isWhole = atMs - this.#wholeAtMs >= limits.historyStepMs || hasNewState(this.#last, tables);
     if (isWhole) this.#wholeAtMs = atMs;
     const kept = isWhole ? tables : { ...this.#last, services: tables.services, marks: tables.marks };
     const delta = differenceOf(this.#last, kept, atMs);
@@ -34,6 +32,7 @@ export class History {
     this.#forget(atMs - limits.historyMs);
   }
 
+  /** Returns undefined before the first poll. */
   past(): Past | undefined {
     return this.#first && { ...this.#first, deltas: this.#deltas.map(({ delta }) => delta) };
   }
@@ -49,8 +48,3 @@ export class History {
     }
   }
 }
-
-const statesOf = (instances: Table<InstanceRow>): string =>
-  Object.values(instances)
-    .map(({ instance, state, doubts }) => `${instance} ${state} ${doubts.length}`)
-    .join();

@@ -7,31 +7,26 @@ export interface RequestStats {
   readonly errors: number;
 }
 
-/**
- * A snapshot of an instance's metrics: cumulative counters and current gauges. Its served requests include
- * HTTP, gRPC and messages.
- */
-export interface MetricsSnapshot extends RequestStats {
-  readonly atMs: number;
+/** An instance's counters. Its served requests include HTTP, gRPC and messages. */
+interface Counters extends RequestStats {
   /** Its outgoing attempts, by upstream name. */
   readonly calls: ReadonlyMap<string, RequestStats>;
   readonly shed: number;
   readonly cpuS: number;
   /** Retry counts, by upstream service. */
   readonly retries: ReadonlyMap<string, number>;
+}
+
+/** A snapshot of an instance's metrics: cumulative counters and current gauges. */
+export interface MetricsSnapshot extends Counters {
+  readonly atMs: number;
   readonly memoryBytes: number | null;
   readonly loopDelayMs: number | null;
   readonly protocol: Readonly<Record<string, number>>;
 }
 
 /** An instance's activity between two snapshots. */
-export interface Activity extends RequestStats {
-  readonly forMs: number;
-  readonly calls: ReadonlyMap<string, RequestStats>;
-  readonly shed: number;
-  readonly cpuS: number;
-  readonly retries: ReadonlyMap<string, number>;
-}
+export type Activity = Counters & { readonly forMs: number };
 
 const durationNames = [
   'http_server_request_duration_seconds',
@@ -40,7 +35,7 @@ const durationNames = [
 ];
 const callNames = ['http_client_request_duration_seconds', 'rpc_client_call_duration_seconds'];
 const protocolName = /^holdfast_(store|log|db|api|events|jobs|transactions)_/;
-const beginnings = [
+const prefixes = [
   ...durationNames,
   ...callNames,
   ...['holdfast_server_shed', 'holdfast_call_retries_total', 'process_cpu_time', 'process_memory_usage'],
@@ -52,20 +47,20 @@ const beginnings = [
 /** Returns undefined without Holdfast's metrics: a third-party program has its own, or returns its page. */
 export function parseSnapshot(text: string, atMs: number): MetricsSnapshot | undefined {
   let isKnown = false;
-  const served = new Counting();
-  const calls = new Map<string, Counting>();
+  const served = new HistogramSum();
+  const calls = new Map<string, HistogramSum>();
   const retries = new Map<string, number>();
   const protocol: Record<string, number> = {};
   let [shed, cpuS] = [0, 0];
   let memoryBytes: number | null = null;
   let loopDelayMs: number | null = null;
-  for (const { name, labels, value } of samplesIn(text, beginnings)) {
+  for (const { name, labels, value } of samplesIn(text, prefixes)) {
     isKnown = true;
     if (name.includes('_duration_seconds_')) {
       const { server_address: called } = labels;
       if (called === undefined) served.add(name, labels, value);
       else {
-        const known = calls.get(called) ?? new Counting();
+        const known = calls.get(called) ?? new HistogramSum();
         known.add(name, labels, value);
         calls.set(called, known);
       }
@@ -77,24 +72,20 @@ export function parseSnapshot(text: string, atMs: number): MetricsSnapshot | und
     else if (name.startsWith('nodejs_eventloop')) loopDelayMs = value * 1_000;
     else if (protocolName.test(name)) {
       const key = name.replace(protocolName, '$1.').replace(/_(total|ratio)$/, '');
-      const {
-        holdfast_peer: peer,
-        holdfast_life: life,
-        holdfast_db_server: server,
-        holdfast_db_role: role,
-      } = labels;
-      protocol[[key, peer, life, server, role].filter((part) => part !== undefined).join(' ')] = value;
+      const { holdfast_peer, holdfast_life, holdfast_db_server, holdfast_db_role } = labels;
+      const parts = [key, holdfast_peer, holdfast_life, holdfast_db_server, holdfast_db_role];
+      protocol[parts.filter((part) => part !== undefined).join(' ')] = value;
     }
   }
   if (!isKnown) return undefined;
   return {
     ...{ atMs, ...served.all(), shed, cpuS, retries, memoryBytes, loopDelayMs, protocol },
-    calls: new Map([...calls].map(([service, counting]) => [service, counting.all()])),
+    calls: new Map([...calls].map(([service, histogram]) => [service, histogram.all()])),
   };
 }
 
 /** The series of one histogram, added up. */
-class Counting {
+class HistogramSum {
   /** Cumulative bucket counts, by upper bound. */
   readonly #cumulative = new Map<number, number>();
   #errors = 0;
@@ -102,7 +93,7 @@ class Counting {
   add(name: string, { le, error_type: error }: Sample['labels'], value: number): void {
     if (name.endsWith('_bucket')) {
       const upper = le === '+Inf' ? Number.POSITIVE_INFINITY : Number(le);
-      this.#cumulative.set(upper, (this.#cumulative.get(upper) ?? 0) + value);
+      addTo(this.#cumulative, upper, value);
     } else if (name.endsWith('_count')) {
       // A cancelled request or an attempt that was no longer needed is not an error.
       if (error !== undefined && error !== 'cancelled' && error !== 'abandoned') this.#errors += value;
@@ -153,6 +144,6 @@ function distributionOf(cumulative: ReadonlyMap<number, number>): Distribution {
   return { count: below, sum: 0, buckets };
 }
 
-function addTo(counts: Map<string, number>, key: string, value: number): void {
+function addTo<Key>(counts: Map<Key, number>, key: Key, value: number): void {
   counts.set(key, (counts.get(key) ?? 0) + value);
 }

@@ -13,11 +13,11 @@ const escapes: Readonly<Record<string, string>> = { n: '\n' };
  * Parses the samples whose names have one of the given prefixes, from Prometheus' text format, version 0.0.4.
  * Other lines are skipped.
  */
-export function* samplesIn(text: string, beginnings: readonly string[]): Generator<Sample> {
+export function* samplesIn(text: string, prefixes: readonly string[]): Generator<Sample> {
   for (let from = 0; from < text.length; ) {
     const end = text.indexOf('\n', from);
     const to = end < 0 ? text.length : end;
-    if (beginnings.some((beginning) => text.startsWith(beginning, from))) {
+    if (prefixes.some((prefix) => text.startsWith(prefix, from))) {
       const [, name, inBraces = '', value] = line.exec(text.slice(from, to)) ?? [];
       if (name !== undefined) yield { name, labels: labelsIn(inBraces), value: Number(value) };
     }

@@ -5,7 +5,7 @@ import { Mixture } from '../../collector/core/distribution.ts';
 import { limits } from '../limits.ts';
 import type { CallerConcern, EdgeRow, InstanceRow, ServiceRow, Tables, Traffic } from '../wire.ts';
 import type { Activity, MetricsSnapshot } from './metrics-snapshot.ts';
-import { isPlatformServer } from './platform-servers.ts';
+import { isPlatformServer, servicesOf } from './services.ts';
 
 /** The key of the row that totals all services, except the platform's own servers. */
 const all = '*';
@@ -31,27 +31,26 @@ export const processOf = ({ pid, incarnation }: ProcessRow): Scrape['pid'] => in
  */
 export function tablesOf(
   processes: readonly ProcessRow[],
-  looks: ReadonlyMap<string, Scrape>,
+  scrapes: ReadonlyMap<string, Scrape>,
   oldestMs: number,
 ): Omit<Tables, 'marks'> {
   const fresh = new Map(
     processes.flatMap((row) => {
       const { instance, state } = row;
-      const look = looks.get(instance);
-      const isUsable = look !== undefined && look.pid === processOf(row) && look.atMs >= oldestMs;
-      return isUsable && state !== 'paused' ? [[instance, look] as const] : [];
+      const scrape = scrapes.get(instance);
+      const isUsable = scrape !== undefined && scrape.pid === processOf(row) && scrape.atMs >= oldestMs;
+      return isUsable && state !== 'paused' ? [[instance, scrape] as const] : [];
     }),
   );
-  const opinions = opinionsIn(fresh);
-  const edges = edgesOf(processes, looks, fresh);
-  const names = [...new Set(processes.map(({ service }) => service))];
-  const services = [all, ...names].map((service) => {
+  const callerViews = callerViewsIn(fresh);
+  const edges = edgesOf(processes, scrapes, fresh);
+  const services = [all, ...servicesOf(processes)].map((service) => {
     const own = processes.filter((row) =>
       service === all ? !isPlatformServer(row) : row.service === service,
     );
     const done = own.flatMap(({ instance }) => fresh.get(instance)?.done ?? []);
-    const toIt = edges.filter((edge) => service === all || edge.service === service);
-    const traffic = done.length > 0 ? trafficOf(done) : trafficSeenBy(toIt);
+    const incoming = edges.filter((edge) => service === all || edge.service === service);
+    const traffic = done.length > 0 ? trafficOf(done) : trafficSeenBy(incoming);
     return {
       service,
       ...traffic,
@@ -60,7 +59,7 @@ export function tablesOf(
   });
   return {
     instances: Object.fromEntries(
-      processes.map((row) => [row.instance, instanceRow(row, fresh.get(row.instance), opinions)]),
+      processes.map((row) => [row.instance, instanceRow(row, fresh.get(row.instance), callerViews)]),
     ),
     services: Object.fromEntries(services.map((row): [string, ServiceRow] => [row.service, row])),
     edges: Object.fromEntries(edges.map((edge) => [`${edge.caller}>${edge.service}`, edge])),
@@ -75,37 +74,32 @@ interface CallerView {
 }
 
 /** Collects the callers' views of each instance. */
-function opinionsIn(looks: ReadonlyMap<string, Scrape>): ReadonlyMap<string, readonly CallerView[]> {
-  const opinions = new Map<string, CallerView[]>();
-  for (const [caller, { atMs, upstreams }] of looks) {
-    for (const { inFlightMax, instances } of upstreams) {
-      for (const endpoint of instances) {
-        const known = opinions.get(endpoint.id) ?? [];
-        known.push({ caller, atMs, inFlightMax, endpoint });
-        opinions.set(endpoint.id, known);
-      }
-    }
-  }
-  return opinions;
+function callerViewsIn(scrapes: ReadonlyMap<string, Scrape>): ReadonlyMap<string, readonly CallerView[]> {
+  const views = [...scrapes].flatMap(([caller, { atMs, upstreams }]) =>
+    upstreams.flatMap(({ inFlightMax, instances }) =>
+      instances.map((endpoint) => ({ caller, atMs, inFlightMax, endpoint })),
+    ),
+  );
+  return Map.groupBy(views, ({ endpoint }) => endpoint.id);
 }
 
 function instanceRow(
   row: ProcessRow,
-  look: Scrape | undefined,
-  opinions: ReadonlyMap<string, readonly CallerView[]>,
+  scrape: Scrape | undefined,
+  callerViews: ReadonlyMap<string, readonly CallerView[]>,
 ): InstanceRow {
-  const { done, snapshot } = look ?? {};
-  const seen = opinions.get(row.instance) ?? [];
+  const { done, snapshot } = scrape ?? {};
+  const seen = callerViews.get(row.instance) ?? [];
   const latencies = seen.map(({ endpoint }) => endpoint.latencyMs);
   return {
     ...row,
-    isSilent: look === undefined,
+    isSilent: scrape === undefined,
     traffic: done === undefined ? null : trafficOf([done]),
     shedPerS: done === undefined ? 0 : round((done.shed * 1_000) / done.forMs),
     inFlight: sum(seen.map(({ endpoint }) => endpoint.inFlight + endpoint.streams)),
     inFlightMax: sum(seen.map(({ inFlightMax }) => inFlightMax)),
     latencyMs: latencies.length === 0 ? null : round(Math.max(...latencies)),
-    doubts: seen.flatMap((each) => doubtIn(each) ?? []).slice(0, limits.doubtsMax),
+    doubts: seen.flatMap((each) => concernIn(each) ?? []).slice(0, limits.doubtsMax),
     cpu: done === undefined ? null : round((done.cpuS * 1_000) / done.forMs),
     memoryBytes: snapshot?.memoryBytes == null ? null : round(snapshot.memoryBytes),
     loopDelayMs: snapshot?.loopDelayMs == null ? null : round(snapshot.loopDelayMs),
@@ -113,7 +107,7 @@ function instanceRow(
   };
 }
 
-function doubtIn({ caller, atMs, endpoint }: CallerView): CallerConcern | undefined {
+function concernIn({ caller, atMs, endpoint }: CallerView): CallerConcern | undefined {
   const { use, breaker, why, nextProbeInMs } = endpoint;
   if (use === 'preferred' || use === 'reserve') return undefined;
   // Half a second is precise enough, and keeps the row unchanged in between.
@@ -128,10 +122,10 @@ function doubtIn({ caller, atMs, endpoint }: CallerView): CallerConcern | undefi
 }
 
 /** The calls from one process to a service, or to one instance that it addresses by name. */
-interface Calling {
+interface CallSource {
   readonly caller: string;
   readonly service: string;
-  readonly look: Scrape;
+  readonly scrape: Scrape;
   readonly upstream: UpstreamState;
   readonly isFresh: boolean;
 }
@@ -139,30 +133,30 @@ interface Calling {
 /** Keeps the edges of a caller that is down, with no traffic, since it calls again once it is back. */
 function edgesOf(
   processes: readonly ProcessRow[],
-  looks: ReadonlyMap<string, Scrape>,
+  scrapes: ReadonlyMap<string, Scrape>,
   fresh: ReadonlyMap<string, Scrape>,
 ): EdgeRow[] {
   const services = new Map(processes.map(({ instance, service }) => [instance, service]));
-  const callings = processes.flatMap(({ instance, service: caller }) => {
-    const look = looks.get(instance);
-    if (look === undefined) return [];
-    return look.upstreams.map((upstream): Calling => {
+  const sources = processes.flatMap(({ instance, service: caller }) => {
+    const scrape = scrapes.get(instance);
+    if (scrape === undefined) return [];
+    return scrape.upstreams.map((upstream): CallSource => {
       const service = services.get(upstream.service) ?? upstream.service;
-      return { caller, service, look, upstream, isFresh: fresh.has(instance) };
+      return { caller, service, scrape, upstream, isFresh: fresh.has(instance) };
     });
   });
-  return [...Map.groupBy(callings, ({ caller, service }) => `${caller}>${service}`).values()].map(edgeOf);
+  return [...Map.groupBy(sources, ({ caller, service }) => `${caller}>${service}`).values()].map(edgeOf);
 }
 
-function edgeOf(all: readonly Calling[]): EdgeRow {
-  const { caller, service } = must(all[0], 'one that calls');
-  const callings = all.filter(({ isFresh }) => isFresh);
-  const upstreams = callings.map(({ upstream }) => upstream);
-  const made = callings.flatMap(({ look: { done }, upstream }) => {
+function edgeOf(all: readonly CallSource[]): EdgeRow {
+  const { caller, service } = must(all[0], 'a caller');
+  const sources = all.filter(({ isFresh }) => isFresh);
+  const upstreams = sources.map(({ upstream }) => upstream);
+  const made = sources.flatMap(({ scrape: { done }, upstream }) => {
     const calls = done?.calls.get(upstream.service);
     return done === undefined || calls === undefined ? [] : [{ ...calls, forMs: done.forMs }];
   });
-  const retries = callings.map(({ look: { done }, upstream }) =>
+  const retries = sources.map(({ scrape: { done }, upstream }) =>
     done === undefined ? 0 : ((done.retries.get(upstream.service) ?? 0) * 1_000) / done.forMs,
   );
   return {

@@ -1,22 +1,23 @@
-import { Apis, servicesWithContracts } from './apis/apis.tsx';
+import { servicesWith } from '../core/services.ts';
+import { Apis, apiMetrics } from './apis/apis.tsx';
 import { Config } from './config/config.tsx';
 import { Drills } from './drills/drills.tsx';
 import { Frame, isWithin } from './frame.tsx';
 import { Instances } from './instances/instances.tsx';
-import { hasJobs, Jobs } from './jobs/jobs.tsx';
+import { Jobs } from './jobs/jobs.tsx';
 import { useCell } from './live/cell.ts';
-import { now } from './live/now.ts';
+import { now } from './live/past.ts';
 import { Logs } from './logs/logs.tsx';
 import { Overview } from './overview/overview.tsx';
 import { ErrorBoundary } from './parts/error-boundary.tsx';
 import { EmptyState } from './parts/heading.tsx';
-import { place } from './place.ts';
+import { usePath } from './place.ts';
 import { Requests } from './requests/requests.tsx';
-import { groupsOf, protocols } from './state/replicas.ts';
 import { State } from './state/state.tsx';
 import { Topology } from './topology/topology.tsx';
-import { hasTransactions, Transactions } from './transactions/transactions.tsx';
+import { Transactions } from './transactions/transactions.tsx';
 
+/** A screen with `metrics` is in the menu only if a service reports one with such a prefix. */
 const screens = [
   { path: '/', name: 'Overview', Screen: Overview },
   { path: '/topology', name: 'Topology', Screen: Topology },
@@ -24,27 +25,22 @@ const screens = [
   { path: '/instances', name: 'Instances', Screen: Instances },
   { path: '/requests', name: 'Requests', Screen: Requests },
   { path: '/logs', name: 'Logs', Screen: Logs },
-  { path: '/state', name: 'State', Screen: State },
-  { path: '/apis', name: 'APIs', Screen: Apis },
-  { path: '/jobs', name: 'Jobs', Screen: Jobs },
-  { path: '/transactions', name: 'Transactions', Screen: Transactions },
+  { path: '/state', name: 'State', Screen: State, metrics: ['store.', 'log.', 'db.'] },
+  { path: '/apis', name: 'APIs', Screen: Apis, metrics: apiMetrics },
+  { path: '/jobs', name: 'Jobs', Screen: Jobs, metrics: ['jobs.'] },
+  { path: '/transactions', name: 'Transactions', Screen: Transactions, metrics: ['transactions.'] },
   { path: '/config', name: 'Config', Screen: Config },
-] as const;
+];
 
 export function App() {
-  const path = useCell(place).split('?', 1)[0] ?? '/';
-  // Many topologies have no replicated state, and then that screen is hidden.
+  const path = usePath();
   const instances = Object.values(useCell(now)?.tables.instances ?? {});
-  const hasState = protocols.some((protocol) => groupsOf(instances, protocol).length > 0);
-  const hidden = [
-    !hasState && '/state',
-    servicesWithContracts(instances).length === 0 && '/apis',
-    !hasJobs(instances) && '/jobs',
-    !hasTransactions(instances) && '/transactions',
-  ];
+  const offered = screens.filter(
+    ({ metrics }) => !metrics || servicesWith(instances, ...metrics).length > 0,
+  );
   const Screen = screens.find((screen) => isWithin(path, screen.path))?.Screen;
   return (
-    <Frame screens={screens.filter(({ path: to }) => !hidden.includes(to))}>
+    <Frame screens={offered}>
       {Screen === undefined ? (
         <EmptyState title={`Page not found: ${path}`} />
       ) : (

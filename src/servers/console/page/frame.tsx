@@ -1,13 +1,13 @@
 import { type ReactNode, useEffect } from 'react';
-import { hasEnded } from './drills/progress.ts';
+import { progressOf } from './drills/progress.ts';
 import { limits } from './limits.ts';
 import { notice } from './live/act.ts';
 import { useCell } from './live/cell.ts';
-import { useShown } from './live/past.ts';
+import { useShown, useShownInstances } from './live/past.ts';
 import { type Connection, connection, drillEvents } from './live/stream.ts';
 import { healthOf } from './parts/health.tsx';
 import { Link } from './parts/link.tsx';
-import { place } from './place.ts';
+import { usePath } from './place.ts';
 import { Timeline } from './timeline.tsx';
 
 interface FrameProps {
@@ -17,8 +17,8 @@ interface FrameProps {
 
 /** The layout around every screen: navigation, overall health and the timeline. */
 export function Frame({ screens, children }: FrameProps) {
-  const path = useCell(place).split('?', 1)[0] ?? '/';
-  const isOld = isTrouble(useCell(connection));
+  const path = usePath();
+  const trouble = troubles[useCell(connection)];
   return (
     <div className="frame">
       <a className="skip" href="#main">
@@ -44,8 +44,12 @@ export function Frame({ screens, children }: FrameProps) {
       <Timeline>
         <Outcome />
       </Timeline>
-      <Trouble />
-      <main id="main" data-old={isOld || undefined}>
+      {trouble !== undefined && (
+        <p className="trouble" role="alert">
+          {trouble}
+        </p>
+      )}
+      <main id="main" data-old={trouble !== undefined || undefined}>
         {children}
       </main>
     </div>
@@ -54,10 +58,9 @@ export function Frame({ screens, children }: FrameProps) {
 
 /** Marks a running drill without shifting the menu. */
 function RunningDrill() {
-  const events = useCell(drillEvents);
-  const begun = events.find(({ type }) => type === 'begun');
-  if (begun?.type !== 'begun' || hasEnded(events)) return null;
-  const words = `${begun.drill} of ${begun.system} is running`;
+  const progress = progressOf(useCell(drillEvents));
+  if (progress === undefined || progress.isOver) return null;
+  const words = `${progress.drill} of ${progress.system} is running`;
   return (
     <>
       {' '}
@@ -73,11 +76,10 @@ export const isWithin = (path: string, to: string): boolean =>
 /** Summarizes the health of all instances. */
 function HealthSummary() {
   const shown = useShown();
-  if (shown === undefined) return <p className="standing" />;
-  const rows = Object.values(shown.tables.instances);
+  const rows = useShownInstances();
+  if (shown === undefined || rows.length === 0) return <p className="standing" />;
   const troubled = rows.filter((row) => healthOf(row, shown.atMs) !== 'ready');
   const [first] = troubled;
-  if (rows.length === 0) return <p className="standing" />;
   if (first === undefined) return <p className="standing">All {rows.length} are ready</p>;
   const others = troubled.length - 1;
   // A manual ejection is intended, so it is shown without an alarm.
@@ -93,24 +95,12 @@ function HealthSummary() {
   );
 }
 
-const troubles: Readonly<Record<Exclude<Connection, 'connecting' | 'live'>, string>> = {
+const troubles: Partial<Record<Connection, string>> = {
   lost: 'The console is not responding. The data is stale until it reconnects.',
   alone: 'holdfast up has stopped or is not responding (in a deployment: the registry). The data is stale.',
   full: 'Too many pages of this console are open. Close one, and this page reconnects.',
   refused: 'The token is no longer valid: open the address that npx holdfast console prints.',
 };
-
-const isTrouble = (state: Connection): state is keyof typeof troubles => state in troubles;
-
-function Trouble() {
-  const state = useCell(connection);
-  if (!isTrouble(state)) return null;
-  return (
-    <p className="trouble" role="alert">
-      {troubles[state]}
-    </p>
-  );
-}
 
 /** Shows the outcome of an action beside the timeline, where its event appears at the same time. */
 function Outcome() {

@@ -9,7 +9,7 @@ export const limits = {
   chartMs: 5 * 60_000,
   chartMinMs: 60_000,
   /** The shortest time range of a drill's charts. */
-  courseMinMs: 15_000,
+  drillChartMinMs: 15_000,
   /** The minimum zoom when the map is fitted to its container. */
   legibleZoomMin: 0.7,
   /** Data older than this is marked as stale. */
@@ -17,7 +17,7 @@ export const limits = {
   noticeMs: 8_000,
   /** Lines of a live tail that stay on the page. */
   tailLinesMax: 500,
-  beatMs: 5_000,
+  pollMs: 5_000,
   facetValues: 14,
   logLines: 200,
   traces: 50,

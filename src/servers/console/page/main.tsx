@@ -1,7 +1,6 @@
 import { createRoot } from 'react-dom/client';
 import { App } from './app.tsx';
-import { isSeen } from './live/seen.ts';
 import { connect } from './live/stream.ts';
 
-connect(isSeen);
+connect();
 createRoot(document.getElementById('page') as HTMLElement).render(<App />);

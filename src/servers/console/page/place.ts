@@ -1,10 +1,10 @@
-import { cell } from './live/cell.ts';
+import { cell, useCell } from './live/cell.ts';
 
 // The token is in the cookie now. Removing it keeps it out of links and screenshots.
 if (new URLSearchParams(location.search).has('token')) history.replaceState(null, '', location.pathname);
 
 /** The current path and query: `/logs?service=toystore`. */
-export const place = cell(location.pathname + location.search);
+const place = cell(location.pathname + location.search);
 
 addEventListener('popstate', () => place.set(location.pathname + location.search));
 
@@ -15,13 +15,15 @@ export function goTo(path: string, replace = false): void {
   place.set(path);
 }
 
-export function queryOf(path: string): URLSearchParams {
-  return new URLSearchParams(path.split('?')[1] ?? '');
-}
+const pathOf = (url: string): string => url.split('?', 1)[0] ?? '/';
+const queryOf = (url: string): URLSearchParams => new URLSearchParams(url.split('?')[1]);
+
+export const usePath = (): string => pathOf(useCell(place));
+export const useQuery = (): URLSearchParams => queryOf(useCell(place));
 
 /** Returns the current URL with a parameter changed or removed. */
 export function withParameter(name: string, value: string | undefined): string {
-  const [path = '/'] = place.get().split('?', 1);
+  const path = pathOf(place.get());
   const query = queryOf(place.get());
   if (value) query.set(name, value);
   else query.delete(name);

@@ -1,8 +1,7 @@
 import { type ReactNode, useEffect, useState } from 'react';
 import { limits } from './limits.ts';
 import { useCell } from './live/cell.ts';
-import { now } from './live/now.ts';
-import { beginningOf, freeze, metricsOf, shownMs } from './live/past.ts';
+import { beginningOf, freeze, metricsOf, type Now, now, shownMs } from './live/past.ts';
 import { connection } from './live/stream.ts';
 import { age, clock, rate } from './parts/format.ts';
 import { useSize } from './parts/size.ts';
@@ -23,10 +22,8 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
   const fromMs = beginningOf(toMs, limits.pastMs);
   const points = metricsOf('*', fromMs, toMs);
   const top = Math.max(1, ...points.map(({ row }) => row?.perS ?? 0));
-  const timesMs = points.map((point) => point.atMs);
   const x = (ms: number): number => ((ms - fromMs) / (toMs - fromMs || 1)) * width;
   const y = (value: number): number => height - 2 - (value / top) * (height - 8);
-  const rates = points.map(({ row }) => row?.perS ?? null);
   const marks = Object.values(live?.tables.marks ?? {}).filter((mark) => mark.atMs >= fromMs);
   const failures = points.filter(({ row }) => (row?.errorsPerS ?? 0) > 0);
   return (
@@ -40,7 +37,7 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
       </button>
       <div ref={box} className="minutes">
         <svg width={width} height={height} aria-hidden="true">
-          {points.length > 1 && <path className="water" d={areaOf(timesMs, rates, x, y)} />}
+          {points.length > 1 && <path className="water" d={areaOf(points, x, y)} />}
           {failures.map((point) => (
             <path key={point.atMs} className="failure" d={`M${x(point.atMs).toFixed(1)} ${height}v-8`} />
           ))}
@@ -71,33 +68,21 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
         />
       </div>
       {children}
-      <p className="moment">
-        {atMs === undefined ? (
-          <Age atMs={live?.atMs} perS={points.at(-1)?.row?.perS} />
-        ) : (
-          <>as of {clock(atMs)}</>
-        )}
-      </p>
+      <p className="moment">{atMs === undefined ? <Age live={live} /> : <>as of {clock(atMs)}</>}</p>
     </section>
   );
 }
 
 /** Shows the age of stale data, so that a stalled page does not look like an idle system. */
-function Age({
-  atMs,
-  perS,
-}: {
-  readonly atMs: number | undefined;
-  readonly perS: number | null | undefined;
-}) {
+function Age({ live }: { readonly live: Now | undefined }) {
   const [nowMs, setNowMs] = useState(Date.now);
   const state = useCell(connection);
   useEffect(() => {
     const timer = setInterval(() => setNowMs(Date.now()), 1_000);
     return () => clearInterval(timer);
   }, []);
-  if (atMs === undefined) return <>connecting</>;
-  const ageMs = nowMs - atMs;
+  if (live === undefined) return <>connecting</>;
+  const ageMs = nowMs - live.atMs;
   if (ageMs > limits.oldMs || state !== 'live') return <b>{age(ageMs)} old</b>;
-  return <>{rate(perS)} requests/s</>;
+  return <>{rate(live.tables.services['*']?.perS)} requests/s</>;
 }

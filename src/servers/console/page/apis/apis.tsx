@@ -1,25 +1,19 @@
 import type { ServiceContract } from '../../contracts.ts';
-import type { InstanceRow } from '../../wire.ts';
+import { servicesWith } from '../../core/services.ts';
 import { useCell } from '../live/cell.ts';
-import { now } from '../live/now.ts';
-import { useBeat } from '../live/use-beat.ts';
-import { useResponse } from '../live/use-response.ts';
+import { now } from '../live/past.ts';
+import { usePolled } from '../live/use-response.ts';
 import { count, duration } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Table } from '../parts/table.tsx';
 import { SendRequest } from './send-request.tsx';
 
-/** The names of the services that have a typed API or events. */
-export function servicesWithContracts(instances: readonly InstanceRow[]): string[] {
-  const typed = instances.filter(({ protocol }) =>
-    Object.keys(protocol).some((name) => /^(api|events)\./.test(name)),
-  );
-  return [...new Set(typed.map(({ service }) => service))];
-}
+/** The metric prefixes of a service that has a typed API or events. */
+export const apiMetrics = ['api.', 'events.'];
 
 /** Each service's operations, the lag of its events, and its dead letters. */
 export function Apis() {
-  const services = servicesWithContracts(Object.values(useCell(now)?.tables.instances ?? {}));
+  const services = servicesWith(Object.values(useCell(now)?.tables.instances ?? {}), ...apiMetrics);
   return (
     <>
       <Heading title="APIs and events" />
@@ -32,7 +26,7 @@ export function Apis() {
 }
 
 function Contract({ service }: { readonly service: string }) {
-  const { data, trouble } = useResponse<ServiceContract>(`/api/contracts/${service}`, useBeat(true));
+  const { data, trouble } = usePolled<ServiceContract>(`/api/contracts/${service}`);
   if (data === undefined)
     return trouble === undefined ? null : <EmptyState title={`${service}: ${trouble}`} />;
   const { operations = [], events: { log, consumers = [] } = {} } = data;

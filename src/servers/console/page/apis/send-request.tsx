@@ -55,7 +55,7 @@ function Form({ service, operation }: { readonly service: string; readonly opera
         }}
       >
         {fields.map((field) => (
-          <Control key={field.name ?? ''} field={field} />
+          <Control key={field.name ?? ''} {...field} />
         ))}
         {operation.auth !== 'none' && (
           <label>
@@ -73,17 +73,13 @@ function Form({ service, operation }: { readonly service: string; readonly opera
       </form>
       <div role="status">
         {outcome instanceof Error && <p className="refused">{outcome.message}</p>}
-        {typeof outcome === 'object' && 'status' in outcome && <Response response={outcome} />}
+        {typeof outcome === 'object' && 'status' in outcome && <Response {...outcome} />}
       </div>
     </>
   );
 }
 
-function Control({
-  field: { name = 'input', isRequired, type, choices, hint },
-}: {
-  readonly field: Field;
-}) {
+function Control({ name = 'input', isRequired, type, choices, hint }: Field) {
   const Text = /string|number|integer/.test(type) ? 'input' : 'textarea';
   return (
     // biome-ignore lint/a11y/noLabelWithoutControl: either branch is a control.
@@ -104,15 +100,14 @@ function Control({
   );
 }
 
-function Response({ response }: { readonly response: FormResponse }) {
-  const { status, instance, headers, body, isCut, traceId } = response;
+function Response({ status, instance, headers, body, isCut, traceId }: FormResponse) {
   const lines = Object.entries(headers).flatMap(([name, all]) =>
     [all].flat().map((each) => `${name}: ${each}`),
   );
   return (
     <>
       <p>
-        <strong data-failed={status >= 400 || undefined}>{status}</strong> from {instance}
+        <strong className={status >= 400 ? 'wrong' : undefined}>{status}</strong> from {instance}
         {isCut && ', cut off'}. <Link to={`/requests/${traceId}`}>View trace</Link>
       </p>
       <pre>{`${lines.join('\n')}\n\n${indented(body)}`.trim()}</pre>

@@ -1,20 +1,18 @@
+import { servicesOf } from '../../core/services.ts';
 import type { EffectiveConfig } from '../../effective.ts';
 import { useCell } from '../live/cell.ts';
-import { shownMs, useShown } from '../live/past.ts';
-import { useBeat } from '../live/use-beat.ts';
-import { useResponse } from '../live/use-response.ts';
+import { shownMs, useShownInstances } from '../live/past.ts';
+import { usePolled } from '../live/use-response.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
-import { place, queryOf, withParameter } from '../place.ts';
+import { useQuery, withParameter } from '../place.ts';
 import { GatewayRoutes } from './gateway-routes.tsx';
 import { SettingTables } from './setting-tables.tsx';
 
 /** Shows a service's effective settings, which of them differ from the defaults, and rejected changes. */
 export function Config() {
-  const services = [
-    ...new Set(Object.values(useShown()?.tables.instances ?? {}).map(({ service }) => service)),
-  ];
-  const given = queryOf(useCell(place)).get('service');
+  const services = servicesOf(useShownInstances());
+  const given = useQuery().get('service');
   const chosen = given ?? (services.includes('gateway') ? 'gateway' : services[0]);
   const isPast = useCell(shownMs) !== undefined;
   return (
@@ -49,11 +47,7 @@ export function Config() {
 }
 
 function ServiceConfig({ service }: { readonly service: string }) {
-  const beat = useBeat(true);
-  const { data, trouble } = useResponse<EffectiveConfig>(
-    `/api/config/${encodeURIComponent(service)}`,
-    beat,
-  );
+  const { data, trouble } = usePolled<EffectiveConfig>(`/api/config/${encodeURIComponent(service)}`);
   if (data === undefined) return <EmptyState title={trouble ?? `Loading the settings of ${service}.`} />;
   return (
     <div className="config">

@@ -27,7 +27,7 @@ export function GatewayRoutes({ state: { routes, file } }: { readonly state: Gat
           </span>
         </p>
       ) : (
-        <Refused file={file} refused={file.refused} />
+        <Refused inForce={file.inForce} refused={file.refused} />
       )}
       <section className="wide" aria-label="Active routes">
         <h2>Active routes</h2>
@@ -56,34 +56,27 @@ function rateText(rate: RouteState['rateLimit']): string {
 }
 
 type File = NonNullable<GatewayState['file']>;
+type Refusal = NonNullable<File['refused']>;
 
 /** Shows the diff between the rejected file and the active config, with each error at its line. */
-function Refused({
-  file,
-  refused,
-}: {
-  readonly file: File;
-  readonly refused: NonNullable<File['refused']>;
-}) {
-  const mistakes = refused.why.split('\n').map((text) => {
-    const [, line] = /:(\d+):\d+ /.exec(text) ?? [];
-    return { line: line === undefined ? undefined : Number(line), text };
-  });
-  const lines = refused.text === null ? [] : lineDiff(file.inForce, refused.text);
+function Refused({ inForce, refused }: Pick<File, 'inForce'> & { readonly refused: Refusal }) {
+  const errors = refused.why.split('\n');
+  const errorLines = errors.map((text) => Number(/:(\d+):\d+ /.exec(text)?.[1]));
+  const lines = refused.text === null ? [] : lineDiff(inForce, refused.text);
   return (
     <section className="refused" aria-label="Last reload">
       <p role="status">
         <strong>The last change of the file was refused</strong> at {clock(refused.atMs)}. The previous
         config stays active.
       </p>
-      {mistakes.map(({ text }) => (
+      {errors.map((text) => (
         <p key={text} className="wrong">
           <code>{text}</code>
         </p>
       ))}
       {lines.length > 0 && (
         <ol className="diff" aria-label="Active config and file">
-          {around(lines, mistakes).map((line) => (
+          {around(lines, errorLines).map((line) => (
             <li key={`${line.kind} ${line.number} ${line.text}`} data-kind={line.kind}>
               <span className="number">{line.number}</span>
               <code>{line.text || ' '}</code>
@@ -97,12 +90,12 @@ function Refused({
 }
 
 /** Lines of context around a difference or an error. */
-const besides = 2;
+const contextLines = 2;
 
-function around(lines: readonly DiffLine[], mistakes: readonly { readonly line: number | undefined }[]) {
-  const isOfNote = ({ kind, number }: DiffLine): boolean =>
-    kind !== 'same' || mistakes.some(({ line }) => line !== undefined && line === number);
+function around(lines: readonly DiffLine[], errorLines: readonly (number | undefined)[]): DiffLine[] {
+  const isRelevant = ({ kind, number }: DiffLine): boolean =>
+    kind !== 'same' || errorLines.includes(number);
   return lines.filter((_, index) =>
-    lines.slice(Math.max(0, index - besides), index + besides + 1).some(isOfNote),
+    lines.slice(Math.max(0, index - contextLines), index + contextLines + 1).some(isRelevant),
   );
 }

@@ -30,19 +30,20 @@ export function SettingTables({ instances }: Pick<EffectiveConfig, 'instances'>)
       ))}
       {groups.map(([group, title]) => {
         const rows = rowsOf(reported.map(([instance, settings]) => [instance, settings[group]] as const));
-        const special = rows.filter(isSpecial);
-        const usual = rows.filter((row) => !isSpecial(row));
+        const custom = rows.filter(isCustom);
+        const defaults = rows.filter((row) => !isCustom(row));
         if (rows.length === 0) return null;
         return (
           <section key={group} aria-label={title}>
             <h2>{title}</h2>
-            {special.length > 0 && <SettingTable rows={special} />}
-            {usual.length > 0 && (
+            {custom.length > 0 && <SettingTable rows={custom} />}
+            {defaults.length > 0 && (
               <details>
                 <summary>
-                  {special.length === 0 ? `All ${usual.length}` : `${usual.length} more`} at default values
+                  {custom.length === 0 ? `All ${defaults.length}` : `${defaults.length} more`} at default
+                  values
                 </summary>
-                <SettingTable rows={usual} />
+                <SettingTable rows={defaults} />
               </details>
             )}
           </section>
@@ -65,7 +66,7 @@ function SettingTable({ rows }: { readonly rows: readonly Row[] }) {
               ))}
             </td>
             <td>
-              {isSpecial(row) && row.byDefault !== undefined && (
+              {isCustom(row) && row.byDefault !== undefined && (
                 <small>
                   default: <code>{row.byDefault}</code>
                 </small>
@@ -78,19 +79,17 @@ function SettingTable({ rows }: { readonly rows: readonly Row[] }) {
   );
 }
 
-const isSpecial = ({ values, byDefault }: Row): boolean => values.some((value) => value !== byDefault);
+const isCustom = ({ values, byDefault }: Row): boolean => values.some((value) => value !== byDefault);
 
 function rowsOf(reported: readonly (readonly [instance: string, settings: readonly Setting[]])[]): Row[] {
   const [, first = []] = reported[0] ?? [];
   return first.map(({ name, byDefault }) => {
-    const all = reported.map(([instance, settings]) => {
+    const all = reported.map(([, settings]) => {
       const value = settings.find((each) => each.name === name)?.value;
-      return [instance, value === null ? 'set (hidden)' : (value ?? 'none')] as const;
+      return value === null ? 'set (hidden)' : (value ?? 'none');
     });
-    const isSame = all.every(([, value]) => value === all[0]?.[1]);
-    const values = isSame
-      ? all.slice(0, 1).map(([, value]) => value)
-      : all.map(([instance, value]) => `${instance}: ${value}`);
+    const isSame = new Set(all).size === 1;
+    const values = isSame ? all.slice(0, 1) : reported.map(([instance], at) => `${instance}: ${all[at]}`);
     return { name, values, byDefault };
   });
 }

@@ -1,29 +1,27 @@
 import { useState } from 'react';
-import type { SystemList } from '../../../../operations/control/index.ts';
-import { showOutcome } from '../live/act.ts';
+import type { SystemList, SystemRow } from '../../../../operations/control/index.ts';
+import { post } from '../live/act.ts';
 import { cell, useCell } from '../live/cell.ts';
-import { now } from '../live/now.ts';
-import { request } from '../live/request.ts';
+import { now } from '../live/past.ts';
 import { drillEvents } from '../live/stream.ts';
 import { useResponse } from '../live/use-response.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
-import { mostDrilled } from './most-drilled.ts';
 import { type DrillProgress, progressOf } from './progress.ts';
 import { ProgressView } from './progress-view.tsx';
 import { Reports } from './reports.tsx';
 
 /** The screen that runs drills and shows their client metrics and verdicts. */
 export function Drills() {
-  const course = progressOf(useCell(drillEvents));
+  const progress = progressOf(useCell(drillEvents));
   const marks = Object.values(useCell(now)?.tables.marks ?? {});
-  const running = course?.isOver === false ? course : undefined;
+  const running = progress?.isOver === false ? progress : undefined;
   return (
     <>
       <Heading title="Drills">{running && <StopButton />}</Heading>
       <div className="drills">
         <Catalogue running={running} />
         <div>
-          {course === undefined ? (
+          {progress === undefined ? (
             <EmptyState title="Choose a drill.">
               <p>
                 Clients use the system while parts of it are killed, paused or cut off. Then the faults are
@@ -32,9 +30,9 @@ export function Drills() {
               </p>
             </EmptyState>
           ) : (
-            <ProgressView course={course} others={marks} />
+            <ProgressView progress={progress} others={marks} />
           )}
-          <Reports newestMs={course?.report === undefined ? 0 : course.lastMs} />
+          <Reports newestMs={progress?.report === undefined ? 0 : progress.lastMs} />
         </div>
       </div>
     </>
@@ -50,7 +48,7 @@ function StopButton() {
       disabled={isBusy}
       onClick={() => {
         setBusy(true);
-        void showOutcome(() => request('/api/drill/stop', {})).finally(() => setBusy(false));
+        void post('/api/drill/stop').finally(() => setBusy(false));
       }}
     >
       {isBusy ? 'Recovering' : 'Stop and remove faults'}
@@ -66,13 +64,12 @@ function Catalogue({ running }: { readonly running: DrillProgress | undefined })
   const [starting, setStarting] = useState<string | undefined>();
   const chosen = useCell(chosenSystem);
   if (trouble !== undefined) return <EmptyState title={trouble} />;
-  const systems = data?.systems.filter(({ drills }) => drills.length > 0) ?? [];
-  const system = systems.find(({ name }) => name === chosen) ?? mostDrilled(systems);
+  const systems: SystemRow[] = data?.systems.filter(({ drills }) => drills.length > 0) ?? [];
+  const [mostDrilled] = systems.toSorted((a, b) => b.drills.length - a.drills.length);
+  const system = systems.find(({ name }) => name === chosen) ?? mostDrilled;
   const run = (drill: string, on: string): void => {
     setStarting(drill);
-    void showOutcome(() => request('/api/drill', { drill, system: on })).finally(() =>
-      setStarting(undefined),
-    );
+    void post('/api/drill', { drill, system: on }).finally(() => setStarting(undefined));
   };
   return (
     <section className="catalogue" aria-label="Available drills">

@@ -2,6 +2,7 @@ import type { DrillReport, Phase } from '../../../../operations/control/index.ts
 import type { Mark } from '../../wire.ts';
 import { Chart } from '../parts/chart.tsx';
 import { clock, count, duration, rate } from '../parts/format.ts';
+import { Gauge } from '../parts/gauge.tsx';
 import type { DrillProgress } from './progress.ts';
 
 const phases: readonly (readonly [Phase, string])[] = [
@@ -13,22 +14,22 @@ const phases: readonly (readonly [Phase, string])[] = [
 ];
 
 interface ProgressProps {
-  readonly course: DrillProgress;
+  readonly progress: DrillProgress;
   /** Other events during the drill, such as manual actions. */
   readonly others: readonly Mark[];
 }
 
 /** Shows a drill's progress and its verdict. */
-export function ProgressView({ course, others }: ProgressProps) {
-  const { drill, system, startedMs, lastMs, chartedToMs, report, timesMs, isOver, isLeftBroken } = course;
+export function ProgressView({ progress, others }: ProgressProps) {
+  const { drill, system, startedMs, lastMs, chartedToMs, report, timesMs, isOver, isLeftBroken } = progress;
   const marks = [
-    ...course.marks,
+    ...progress.marks,
     ...others.filter(
       ({ kind, atMs }) => (kind === 'action' || kind === 'died') && atMs >= startedMs && atMs <= lastMs,
     ),
   ].toSorted((a, b) => a.atMs - b.atMs);
   const shape = { timesMs, marks, fromMs: startedMs, toMs: chartedToMs };
-  const reached = phases.findIndex(([phase]) => phase === course.phase);
+  const reached = phases.findIndex(([phase]) => phase === progress.phase);
   return (
     <article className="course">
       <header>
@@ -58,7 +59,7 @@ export function ProgressView({ course, others }: ProgressProps) {
         show={duration}
         topMin={100}
         showsPeak
-        series={[{ name: 'slowest', tone: 'data', values: course.slowestMs }]}
+        series={[{ name: 'slowest', tone: 'data', values: progress.slowestMs }]}
       />
       <Chart
         {...shape}
@@ -67,8 +68,8 @@ export function ProgressView({ course, others }: ProgressProps) {
         topMin={10}
         height={120}
         series={[
-          { name: 'responses/s', tone: 'data', values: course.responsesPerS },
-          { name: 'errors/s', tone: 'bad', values: course.errorsPerS },
+          { name: 'responses/s', tone: 'data', values: progress.responsesPerS },
+          { name: 'errors/s', tone: 'bad', values: progress.errorsPerS },
         ]}
       />
       <ol className="steps">
@@ -100,18 +101,9 @@ function Verdict({ report, isLeftBroken }: Pick<DrillProgress, 'report' | 'isLef
         <strong>{ok ? 'Passed: all guarantees held' : `Failed: ${failure}`}</strong>
       </p>
       <dl>
-        <div>
-          <dt>Operations</dt>
-          <dd>{count(operations)}</dd>
-        </div>
-        <div>
-          <dt>Errors seen by clients</dt>
-          <dd>{count(errors)}</dd>
-        </div>
-        <div>
-          <dt>Longest stall</dt>
-          <dd>{duration(longestStallMs)}</dd>
-        </div>
+        <Gauge name="Operations" value={count(operations)} />
+        <Gauge name="Errors seen by clients" value={count(errors)} />
+        <Gauge name="Longest stall" value={duration(longestStallMs)} />
       </dl>
       <ul className="checks">
         {checks.map((check) => (
@@ -130,7 +122,7 @@ function CheckItem({ name, notJudged, counterExample = [] }: DrillReport['checks
     <li data-outcome={outcome}>
       {name} <b>{outcome}</b>
       {notJudged !== undefined && <p>{notJudged}</p>}
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: who has no mouse scrolls it by keyboard. */}
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users need to scroll it. */}
       {isBroken && <pre tabIndex={0}>{counterExample.join('\n')}</pre>}
     </li>
   );

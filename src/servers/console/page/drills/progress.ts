@@ -33,9 +33,9 @@ export function progressOf(events: readonly DrillEvent[]): DrillProgress | undef
     system: begun.system,
     startedMs: begun.atMs,
     lastMs: last?.atMs ?? begun.atMs,
-    chartedToMs: Math.max(metrics.at(-1)?.atMs ?? 0, begun.atMs + limits.courseMinMs),
+    chartedToMs: Math.max(metrics.at(-1)?.atMs ?? 0, begun.atMs + limits.drillChartMinMs),
     phase: events.findLast((event) => event.type === 'phase')?.phase ?? 'warming-up',
-    isOver: hasEnded(events),
+    isOver: last?.type === 'verdict' || last?.type === 'abandoned',
     report: events.find((event) => event.type === 'verdict')?.report,
     isLeftBroken: last?.type === 'abandoned' && !last.healed,
     marks: events.flatMap((event) =>
@@ -48,10 +48,4 @@ export function progressOf(events: readonly DrillEvent[]): DrillProgress | undef
     responsesPerS: metrics.map(({ operations, errors, forMs }) => ((operations - errors) * 1_000) / forMs),
     errorsPerS: metrics.map(({ errors, forMs }) => (errors * 1_000) / forMs),
   };
-}
-
-/** Whether a drill's final event has arrived. */
-export function hasEnded(events: readonly DrillEvent[]): boolean {
-  const last = events.at(-1)?.type;
-  return last === 'verdict' || last === 'abandoned';
 }

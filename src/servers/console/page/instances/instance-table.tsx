@@ -4,7 +4,7 @@ import type { CallerConcern, InstanceRow } from '../../wire.ts';
 import { act } from '../live/act.ts';
 import { useCell } from '../live/cell.ts';
 import { shownMs } from '../live/past.ts';
-import { age, bytes, duration, percent, rate } from '../parts/format.ts';
+import { age, bytes, duration, errorRate, percent, rate } from '../parts/format.ts';
 import { Dot, healthOf, wordOf } from '../parts/health.tsx';
 import { Table } from '../parts/table.tsx';
 
@@ -23,29 +23,30 @@ export function InstanceTable({
   return (
     <Table className="instances" columns={[...columns, isLive ? 'Actions' : '']}>
       {rows.map((row) => (
-        <Row key={row.instance} row={row} isLive={isLive} seconds={secondsOf(row, atMs)} />
+        <Row key={row.instance} row={row} isLive={isLive} atMs={roundedMs(row, atMs)} />
       ))}
     </Table>
   );
 }
 
 /** Rounds the time to the row's resolution, so that only rows that show seconds render every second. */
-function secondsOf(row: InstanceRow, atMs: number): number {
+function roundedMs(row: InstanceRow, atMs: number): number {
   const sinceMs = Date.parse(row.since) || 0;
-  const isCalm = healthOf(row, atMs) === 'ready' && row.doubts.length === 0;
-  return isCalm && atMs - sinceMs > 60_000 ? atMs - ((atMs - sinceMs) % 60_000) : atMs;
+  const isHealthy = healthOf(row, atMs) === 'ready' && row.doubts.length === 0;
+  return isHealthy && atMs - sinceMs > 60_000 ? atMs - ((atMs - sinceMs) % 60_000) : atMs;
 }
 
 interface RowProps {
   readonly row: InstanceRow;
   readonly isLive: boolean;
-  readonly seconds: number;
+  readonly atMs: number;
 }
 
-const Row = memo(function Row({ row, isLive, seconds: atMs }: RowProps) {
+const Row = memo(function Row({ row, isLive, atMs }: RowProps) {
   const { instance, port, traffic, inFlight, inFlightMax, latencyMs, doubts, problem, restarts, since } =
     row;
-  const isNews = isNewsOf(row);
+  // The instance's own state already shows that it is not ready, as after an operator's ejection.
+  const concerns = doubts.filter(({ use }) => row.state === 'ready' || use !== 'not-ready');
   const isLeader = row.protocol['log.leading'] === 1;
   const health = healthOf(row, atMs);
   return (
@@ -63,16 +64,14 @@ const Row = memo(function Row({ row, isLive, seconds: atMs }: RowProps) {
           {restarts > 0 && `, restarted ${restarts === 1 ? 'once' : `${restarts} times`}`}
         </small>
         {problem !== null && <small className="wrong">{problem}</small>}
-        {doubtTexts(doubts.filter(isNews), atMs).map((text) => (
+        {concernTexts(concerns, atMs).map((text) => (
           <small key={text} className="wrong">
             {text}
           </small>
         ))}
       </td>
-      <td>{traffic === null ? '–' : rate(traffic.perS)}</td>
-      <td data-bad={!!traffic?.errorsPerS || undefined}>
-        {traffic === null ? '–' : percent(traffic.errorsPerS / (traffic.perS || 1))}
-      </td>
+      <td>{rate(traffic?.perS)}</td>
+      <td data-bad={!!traffic?.errorsPerS || undefined}>{traffic === null ? '–' : errorRate(traffic)}</td>
       <td>
         {duration(traffic?.p99Ms)}
         {traffic?.p99Ms == null && !!latencyMs && <small>caller estimate {duration(latencyMs)}</small>}
@@ -88,21 +87,15 @@ const Row = memo(function Row({ row, isLive, seconds: atMs }: RowProps) {
   );
 });
 
-/** Filters out what the instance's own state already shows, such as an operator's ejection. */
-const isNewsOf =
-  ({ state }: InstanceRow) =>
-  ({ use }: CallerConcern): boolean =>
-    state === 'ready' || use !== 'not-ready';
-
 /**
  * Returns one line per distinct concern of callers: `gateway ejected it: 5 failures in a row; probe in 4 s`.
  */
-function doubtTexts(doubts: readonly CallerConcern[], atMs: number): string[] {
-  const alike = Map.groupBy(doubts, (doubt) => opinionIn(doubt, atMs));
-  return [...alike].map(([opinion, by]) => `${by.map(({ caller }) => caller).join(', ')} ${opinion}`);
+function concernTexts(doubts: readonly CallerConcern[], atMs: number): string[] {
+  const alike = Map.groupBy(doubts, (doubt) => describeConcern(doubt, atMs));
+  return [...alike].map(([text, by]) => `${by.map(({ caller }) => caller).join(', ')} ${text}`);
 }
 
-function opinionIn({ use, why, probeAtMs }: CallerConcern, atMs: number): string {
+function describeConcern({ use, why, probeAtMs }: CallerConcern, atMs: number): string {
   const next =
     probeAtMs === null
       ? ''
@@ -110,8 +103,6 @@ function opinionIn({ use, why, probeAtMs }: CallerConcern, atMs: number): string
   return `${use === 'ejected' ? 'ejected it' : 'skipped it'}: ${why}${next}`;
 }
 
-const stopped: readonly Action[] = ['start'];
-const paused: readonly Action[] = ['resume', 'kill'];
 const running: readonly Action[] = ['kill', 'pause', 'restart', 'stop'];
 const words: Readonly<Record<Action, string>> = {
   kill: 'Kill',
@@ -127,8 +118,8 @@ const words: Readonly<Record<Action, string>> = {
 function actionsFor({ role, state, host }: InstanceRow): readonly Action[] {
   // Only `holdfast up` can act on a process.
   if (host !== undefined) return [];
-  if (state === 'stopped') return stopped;
-  if (state === 'paused') return paused;
+  if (state === 'stopped') return ['start'];
+  if (state === 'paused') return ['resume', 'kill'];
   if (state === 'ejected') return ['restore', ...running];
   // The other servers are not discovered through the registry, so they cannot be ejected.
   return state === 'ready' && role === 'service' ? ['eject', ...running] : running;

@@ -1,17 +1,16 @@
-import { useCell } from '../live/cell.ts';
-import { useShown } from '../live/past.ts';
+import { useShown, useShownInstances } from '../live/past.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { healthOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
-import { place, queryOf, withParameter } from '../place.ts';
+import { useQuery, withParameter } from '../place.ts';
 import { InstanceTable } from './instance-table.tsx';
 
 /** Lists all processes, those of one service, or the unhealthy ones. */
 export function Instances() {
   const shown = useShown();
-  const query = queryOf(useCell(place));
+  const query = useQuery();
   const [service, only] = [query.get('service'), query.get('only')];
-  const all = Object.values(shown?.tables.instances ?? {});
+  const all = useShownInstances();
   const rows = all.filter(
     (row) =>
       (service === null || row.service === service) &&

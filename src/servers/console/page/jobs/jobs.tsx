@@ -1,22 +1,14 @@
-import { useState } from 'react';
 import type { JobList } from '../../jobs.ts';
-import type { InstanceRow } from '../../wire.ts';
-import { notice, showOutcome } from '../live/act.ts';
-import { request } from '../live/request.ts';
-import { useBeat } from '../live/use-beat.ts';
-import { useResponse } from '../live/use-response.ts';
+import { post } from '../live/act.ts';
+import { usePolled } from '../live/use-response.ts';
 import { count, dateAndTime, duration } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { Table } from '../parts/table.tsx';
 
-export const hasJobs = (instances: readonly InstanceRow[]): boolean =>
-  instances.some(({ protocol }) => Object.keys(protocol).some((name) => name.startsWith('jobs.')));
-
 /** The queues, schedules and dead letters of every service. */
 export function Jobs() {
-  const [actions, setActions] = useState(0);
-  const { data, trouble } = useResponse<JobList>('/api/jobs', useBeat(true) + actions);
+  const { data, trouble } = usePolled<JobList>('/api/jobs');
   return (
     <>
       <Heading title="Jobs and schedules" />
@@ -24,33 +16,23 @@ export function Jobs() {
         <EmptyState key={problem} title={problem} />
       ))}
       {data?.services.length === 0 && <EmptyState title="No service has jobs or schedules." />}
-      {data?.services.map((status) => {
-        const act: Act = (target, action, text) => () =>
-          showOutcome(async () => {
-            await request(`/api/jobs/${encodeURIComponent(status.service)}/${target}/${action}`, {});
-            notice.set({ text, isBad: false });
-            setActions(actions + 1);
-          });
-        return (
-          <section key={status.service} className="replicas">
-            <h2>{status.service}</h2>
-            <Queues {...{ status, act }} />
-            {status.deadLetters.length > 0 && <DeadLetters {...{ status, act }} />}
-          </section>
-        );
-      })}
+      {data?.services.map((status) => (
+        <section key={status.service} className="replicas">
+          <h2>{status.service}</h2>
+          <Queues {...status} />
+          {status.deadLetters.length > 0 && <DeadLetters {...status} />}
+        </section>
+      ))}
     </>
   );
 }
 
-type Act = (target: string, action: string, text: string) => () => void;
+type Status = JobList['services'][number];
 
-interface TableProps {
-  readonly status: JobList['services'][number];
-  readonly act: Act;
-}
+const act = (service: string, target: string, action: string, confirmation: string) => () =>
+  post(`/api/jobs/${encodeURIComponent(service)}/${target}/${action}`, {}, confirmation);
 
-function Queues({ status: { service, queues }, act }: TableProps) {
+function Queues({ service, queues }: Status) {
   return (
     <Table
       className="transactions"
@@ -71,7 +53,7 @@ function Queues({ status: { service, queues }, act }: TableProps) {
           ) : (
             <td>
               {dateAndTime(nextMs)} <code>{schedule}</code>{' '}
-              <button type="button" onClick={act(name, 'run', `Enqueued ${name}.`)}>
+              <button type="button" onClick={act(service, name, 'run', `Enqueued ${name}.`)}>
                 Run now
               </button>
             </td>
@@ -82,7 +64,7 @@ function Queues({ status: { service, queues }, act }: TableProps) {
   );
 }
 
-function DeadLetters({ status: { service, deadLetters }, act }: TableProps) {
+function DeadLetters({ service, deadLetters }: Status) {
   return (
     <Table
       className="transactions"
@@ -101,10 +83,10 @@ function DeadLetters({ status: { service, deadLetters }, act }: TableProps) {
           <td>{count(attempts)}</td>
           <td>{error}</td>
           <td>
-            <button type="button" onClick={act(id, 'retry', `Retrying ${name}.`)}>
+            <button type="button" onClick={act(service, id, 'retry', `Retrying ${name}.`)}>
               Retry
             </button>{' '}
-            <button type="button" onClick={act(id, 'cancel', `Discarded ${name}.`)}>
+            <button type="button" onClick={act(service, id, 'cancel', `Discarded ${name}.`)}>
               Discard
             </button>
           </td>

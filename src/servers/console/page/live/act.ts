@@ -10,20 +10,28 @@ export interface Notice {
 /** The outcome of the last action. */
 export const notice = cell<Notice | undefined>(undefined);
 
-export async function act(action: Action, name: string): Promise<void> {
-  await showOutcome(async () => {
-    const { results } = await request<ActResponse>('/api/act', { action, names: [name] });
-    const bad = results.filter(({ ok }) => !ok);
-    const text = results.map((result) => result.text).join(' ');
-    notice.set({ text, isBad: bad.length > 0 });
-  });
-}
+/** Counts the actions that succeeded. Polled data is reloaded after each. */
+export const actionCount = cell(0);
 
-/** Runs the work, and shows a failure as the notice. */
-export async function showOutcome(work: () => Promise<void>): Promise<void> {
+/** Sends an action, and shows `confirmation` or the failure as the notice. A failure yields undefined. */
+export async function post<Body>(
+  path: string,
+  body = {},
+  confirmation?: string,
+): Promise<Body | undefined> {
   try {
-    await work();
+    const response = await request<Body>(path, body);
+    if (confirmation !== undefined) notice.set({ text: confirmation, isBad: false });
+    actionCount.set(actionCount.get() + 1);
+    return response;
   } catch (error) {
     notice.set({ text: (error as Error).message, isBad: true });
+    return undefined;
   }
+}
+
+export async function act(action: Action, name: string): Promise<void> {
+  const { results } = (await post<ActResponse>('/api/act', { action, names: [name] })) ?? {};
+  if (results === undefined) return;
+  notice.set({ text: results.map(({ text }) => text).join(' '), isBad: results.some(({ ok }) => !ok) });
 }

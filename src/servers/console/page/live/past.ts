@@ -1,19 +1,27 @@
-import { applied } from '../../core/difference.ts';
-import type { InstanceRow, Past, ServiceRow, Table } from '../../wire.ts';
+import { applied, hasNewState } from '../../core/difference.ts';
+import type { InstanceRow, Past, ServiceRow, Tables } from '../../wire.ts';
 import { limits } from '../limits.ts';
 import { cell, useCell } from './cell.ts';
-import { type Now, now } from './now.ts';
 import { request } from './request.ts';
 
-interface ServicesAt {
+export interface Now {
   readonly atMs: number;
-  readonly services: Table<ServiceRow>;
+  readonly tables: Tables;
 }
+
+/** The metrics of one service at one time. */
+export interface ServicePoint {
+  readonly atMs: number;
+  readonly row: ServiceRow | undefined;
+}
+
+/** The live snapshot. Undefined until the first event arrives. */
+export const now = cell<Now | undefined>(undefined);
 
 /** Full snapshots, some seconds apart. They share the rows that did not change. */
 let moments: Now[] = [];
 /** Service metrics for charts, one entry per update. */
-let metrics: ServicesAt[] = [];
+let metrics: { readonly atMs: number; readonly services: Tables['services'] }[] = [];
 
 /** The selected time, or undefined for the live view. */
 export const shownMs = cell<number | undefined>(undefined);
@@ -21,11 +29,7 @@ export const shownMs = cell<number | undefined>(undefined);
 export function remember({ atMs, tables }: Now): void {
   metrics.push({ atMs, services: tables.services });
   const last = moments.at(-1);
-  if (
-    last === undefined ||
-    atMs - last.atMs >= limits.momentStepMs ||
-    hasNewState(last.tables.instances, tables.instances)
-  )
+  if (last === undefined || atMs - last.atMs >= limits.momentStepMs || hasNewState(last.tables, tables))
     moments.push({ atMs, tables });
   const oldestMs = atMs - limits.pastMs;
   while ((metrics[0]?.atMs ?? atMs) < oldestMs) metrics.shift();
@@ -69,6 +73,8 @@ export function useShown(): Now | undefined {
   return moments.findLast((each) => each.atMs <= atMs) ?? moments[0] ?? live;
 }
 
+export const useShownInstances = (): InstanceRow[] => Object.values(useShown()?.tables.instances ?? {});
+
 /** Returns the start of a chart: `longestMs` ago, or the first data point if the system is younger. */
 export function beginningOf(toMs: number, longestMs: number): number {
   const knownMs = metrics[0]?.atMs ?? toMs;
@@ -81,24 +87,8 @@ export function momentsBetween(fromMs: number, toMs: number): readonly Now[] {
 }
 
 /** Returns a service's metrics over a time range. Call it when `useShown` changes. */
-export function metricsOf(
-  service: string,
-  fromMs: number,
-  toMs: number,
-): readonly { readonly atMs: number; readonly row: ServiceRow | undefined }[] {
+export function metricsOf(service: string, fromMs: number, toMs: number): ServicePoint[] {
   return metrics
     .filter(({ atMs }) => atMs >= fromMs && atMs <= toMs)
     .map(({ atMs, services }) => ({ atMs, row: services[service] }));
-}
-
-function hasNewState(before: Table<InstanceRow>, after: Table<InstanceRow>): boolean {
-  if (before === after) return false;
-  const rows = Object.values(after);
-  return (
-    rows.length !== Object.keys(before).length ||
-    rows.some(({ instance, state, doubts }) => {
-      const earlier = before[instance];
-      return earlier?.state !== state || earlier.doubts.length !== doubts.length;
-    })
-  );
 }

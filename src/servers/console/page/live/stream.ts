@@ -1,9 +1,9 @@
 import type { DrillEvent } from '../../../../operations/control/index.ts';
-import { applied } from '../../core/difference.ts';
+import { applied, noTables } from '../../core/difference.ts';
 import type { StreamEvents } from '../../wire.ts';
-import { type Cell, cell } from './cell.ts';
-import { type Now, now } from './now.ts';
-import { loadPast, remember } from './past.ts';
+import { cell } from './cell.ts';
+import { loadPast, type Now, now, remember } from './past.ts';
+import { isSeen } from './seen.ts';
 
 /**
  * `refused`: the token has changed. `full`: too many pages are open. `alone`: the console responds, but
@@ -15,14 +15,14 @@ export const connection = cell<Connection>('connecting');
 export const drillEvents = cell<readonly DrillEvent[]>([]);
 
 /** Subscribes to the console's event stream while the page is visible. */
-export function connect(isSeen: Cell<boolean>): void {
+export function connect(): void {
   let source: EventSource | undefined;
-  const look = (): void => {
+  const follow = (): void => {
     source?.close();
     source = isSeen.get() ? open() : undefined;
   };
-  isSeen.subscribe(look);
-  look();
+  isSeen.subscribe(follow);
+  follow();
 }
 
 /** EventSource reconnects automatically. */
@@ -40,20 +40,19 @@ function open(): EventSource {
     void loadPast();
   });
   on('delta', (delta) => {
-    const { tables } = now.get() ?? { tables: { instances: {}, services: {}, edges: {}, marks: {} } };
-    take({ atMs: delta.atMs, tables: applied(tables, delta) });
+    take({ atMs: delta.atMs, tables: applied(now.get()?.tables ?? noTables, delta) });
   });
   on('drill', ({ isAll, events }) => drillEvents.set(isAll ? events : [...drillEvents.get(), ...events]));
   on('platform', ({ isThere }) => connection.set(isThere ? 'live' : 'alone'));
   // Once the server has given a reason for ending the stream, the error that follows must not replace it.
-  let isTurnedAway = false;
+  let isFull = false;
   on('full', () => {
-    isTurnedAway = true;
+    isFull = true;
   });
   source.addEventListener('error', () => {
     const isRefused = source.readyState === EventSource.CLOSED;
-    connection.set(isRefused ? 'refused' : isTurnedAway ? 'full' : 'lost');
-    isTurnedAway = false;
+    connection.set(isRefused ? 'refused' : isFull ? 'full' : 'lost');
+    isFull = false;
   });
   return source;
 }

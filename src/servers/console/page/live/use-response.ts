@@ -1,25 +1,25 @@
 import { useEffect, useState } from 'react';
+import { limits } from '../limits.ts';
+import { actionCount } from './act.ts';
+import { useCell } from './cell.ts';
 import { request } from './request.ts';
+import { isSeen } from './seen.ts';
 
 export interface Loaded<Body> {
   /** The last response, which is kept while the next is in flight. */
-  readonly data: Body | undefined;
-  readonly trouble: string | undefined;
+  readonly data?: Body;
+  readonly trouble?: string | undefined;
   readonly isLoading: boolean;
 }
 
 /** Fetches a path from the console server, and again whenever the path or `again` changes. */
-export function useResponse<Body>(path: string, again: unknown = undefined): Loaded<Body> {
-  const [loaded, setAsked] = useState<Loaded<Body>>({
-    data: undefined,
-    trouble: undefined,
-    isLoading: true,
-  });
-  // biome-ignore lint/correctness/useExhaustiveDependencies: `again` is there to ask again.
+export function useResponse<Body>(path: string, again?: unknown): Loaded<Body> {
+  const [loaded, setLoaded] = useState<Loaded<Body>>({ isLoading: true });
+  // biome-ignore lint/correctness/useExhaustiveDependencies: a change of `again` repeats the request.
   useEffect(() => {
     let isWanted = true;
-    const update = (news: Partial<Loaded<Body>>): void => {
-      if (isWanted) setAsked((before) => ({ ...before, ...news }));
+    const update = (change: Partial<Loaded<Body>>): void => {
+      if (isWanted) setLoaded((before) => ({ ...before, ...change }));
     };
     update({ isLoading: true });
     request<Body>(path).then(
@@ -31,4 +31,17 @@ export function useResponse<Body>(path: string, again: unknown = undefined): Loa
     };
   }, [path, again]);
   return loaded;
+}
+
+/** Fetches a path every few seconds while the page is visible, and after each action. */
+export function usePolled<Body>(path: string, isPolling = true): Loaded<Body> {
+  const [polls, setPolls] = useState(0);
+  useEffect(() => {
+    if (!isPolling) return;
+    const timer = setInterval(() => {
+      if (isSeen.get()) setPolls((before) => before + 1);
+    }, limits.pollMs);
+    return () => clearInterval(timer);
+  }, [isPolling]);
+  return useResponse(path, polls + useCell(actionCount));
 }

@@ -1,12 +1,10 @@
 import { limits } from '../limits.ts';
-import { queryOf } from '../place.ts';
 
 /** The log filters in the page's URL. */
-export const filterNames = ['text', 'level', 'service', 'instance', 'trace'] as const;
+const filterNames = ['text', 'level', 'service', 'instance', 'trace'] as const;
 
 /** Returns the filters as parameters of a collector query. */
-export function filterIn(path: string): URLSearchParams {
-  const given = queryOf(path);
+export function filterIn(given: URLSearchParams): URLSearchParams {
   return new URLSearchParams(
     filterNames.flatMap((name) => {
       const value = given.get(name);

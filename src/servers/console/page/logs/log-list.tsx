@@ -34,7 +34,7 @@ const LogLine = memo(
             <code>{body.replace(/ stack="(?:[^"\\]|\\.)*"$/, '')}</code>
           </summary>
           <dl>
-            {Object.entries((fields ?? {}) as Readonly<Record<string, unknown>>).map(([name, value]) => (
+            {Object.entries(fields).map(([name, value]) => (
               <div key={name}>
                 <dt>{name}</dt>
                 <dd>{typeof value === 'string' ? value : JSON.stringify(value)}</dd>

@@ -3,33 +3,27 @@ import type { Counted, LogCounts } from '../../../collector/query/log-counts.ts'
 import { limits } from '../limits.ts';
 import { useCell } from '../live/cell.ts';
 import { shownMs } from '../live/past.ts';
-import { useBeat } from '../live/use-beat.ts';
-import { useResponse } from '../live/use-response.ts';
+import { usePolled } from '../live/use-response.ts';
 import { count } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { SearchBox } from '../parts/search-box.tsx';
-import { place, queryOf, withParameter } from '../place.ts';
-import { filterIn, filterNames, within } from './filter.ts';
+import { useQuery, withParameter } from '../place.ts';
+import { filterIn, within } from './filter.ts';
 import { Histogram } from './histogram.tsx';
 import { LogList } from './log-list.tsx';
 import { useLines } from './use-lines.ts';
 
 /** The log search screen: filters by text, level and source, and a live tail. */
 export function Logs() {
-  const path = useCell(place);
   const atMs = useCell(shownMs);
   const [isFollowed, setFollowed] = useState(true);
-  const beat = useBeat(isFollowed && atMs === undefined);
-  const filter = filterIn(path);
+  const isLive = isFollowed && atMs === undefined;
+  const filter = filterIn(useQuery());
   const range = within(filter, atMs);
-  const { lines, trouble, left, isLoading } = useLines(
-    filter.toString(),
-    range,
-    isFollowed && atMs === undefined,
-  );
-  const counts = useResponse<LogCounts>(`/api/telemetry/logs/counts?${range}`, beat).data;
-  const isNarrowed = filterNames.some((name) => filter.has(name));
+  const { lines, trouble, left, isLoading } = useLines(filter.toString(), range, isLive);
+  const counts = usePolled<LogCounts>(`/api/telemetry/logs/counts?${range}`, isLive).data;
+  const isNarrowed = filter.size > 0;
   return (
     <>
       <Heading title="Logs">
@@ -75,7 +69,7 @@ export function Logs() {
 
 /** Lists the values of a filter with their counts. Each can be selected and cleared. */
 function Facet({ name, counted }: { readonly name: string; readonly counted: Counted | undefined }) {
-  const chosen = queryOf(useCell(place)).get(name);
+  const chosen = useQuery().get(name);
   if (counted === undefined || counted.length === 0) return null;
   return (
     <section>
@@ -86,7 +80,6 @@ function Facet({ name, counted }: { readonly name: string; readonly counted: Cou
             <Link
               to={withParameter(name, value === chosen ? undefined : value)}
               aria-current={value === chosen || undefined}
-              data-level={name === 'level' ? value : undefined}
             >
               {value} <small>{count(times)}</small>
             </Link>

@@ -1,23 +1,18 @@
 import { useEffect, useRef, useState } from 'react';
-import type { FoundLog } from '../../../collector/query/logs.ts';
+import type { FoundLog, LogPage } from '../../../collector/query/logs.ts';
+import type { TailBatch } from '../../../collector/store/thread.ts';
 import { limits } from '../limits.ts';
 import { useCell } from '../live/cell.ts';
 import { isSeen } from '../live/seen.ts';
-import { useResponse } from '../live/use-response.ts';
+import { type Loaded, useResponse } from '../live/use-response.ts';
 
 export interface Line extends FoundLog {
   /** Distinguishes lines with the same content. */
   readonly key: string;
 }
 
-interface Page {
-  readonly records: readonly FoundLog[];
-}
-
-export interface Lines {
+export interface Lines extends Omit<Loaded<unknown>, 'data'> {
   readonly lines: readonly Line[];
-  readonly trouble: string | undefined;
-  readonly isLoading: boolean;
   /** How many lines were skipped because they arrived too fast. */
   readonly left: number;
 }
@@ -26,13 +21,13 @@ let count = 0;
 const keyed = (record: FoundLog): Line => ({ ...record, key: String(++count) });
 /** Each source exports once a second, so lines arrive out of order. */
 const latestFirst = (lines: readonly Line[]): Line[] => lines.toSorted((a, b) => b.timeMs - a.timeMs);
-const wordsOf = ({ timeMs, instance, body }: FoundLog): string => `${timeMs} ${instance} ${body}`;
+const contentOf = ({ timeMs, instance, body }: FoundLog): string => `${timeMs} ${instance} ${body}`;
 
 /** Returns the lines that match a filter, latest first, and adds new ones while following. */
 export function useLines(filter: string, range: string, isFollowed: boolean): Lines {
   /** Counts opened tails. The lines from before each one have to be queried. */
   const [tails, setTails] = useState(0);
-  const { data, trouble, isLoading } = useResponse<Page>(
+  const { data, trouble, isLoading } = useResponse<Pick<LogPage, 'records'>>(
     `/api/telemetry/logs?${range}&limit=${limits.logLines}`,
     tails,
   );
@@ -43,9 +38,9 @@ export function useLines(filter: string, range: string, isFollowed: boolean): Li
   const isTailed = useCell(isSeen) && isFollowed;
   useEffect(() => {
     const records = data?.records ?? [];
-    const known = new Set(records.map(wordsOf));
-    const news = received.current.filter((line) => !known.has(wordsOf(line)));
-    setLines(latestFirst([...news, ...records.map(keyed)]));
+    const known = new Set(records.map(contentOf));
+    const missed = received.current.filter((line) => !known.has(contentOf(line)));
+    setLines(latestFirst([...missed, ...records.map(keyed)]));
     setLeft(0);
   }, [data]);
   useEffect(() => {
@@ -56,14 +51,11 @@ export function useLines(filter: string, range: string, isFollowed: boolean): Li
       setTails((before) => before + 1);
     });
     source.addEventListener('records', (event) => {
-      const news = JSON.parse(event.data) as {
-        readonly records: readonly FoundLog[];
-        readonly left: number;
-      };
-      const latest = news.records.map(keyed).toReversed();
+      const batch: TailBatch = JSON.parse(event.data);
+      const latest = batch.records.map(keyed).toReversed();
       received.current = [...latest, ...received.current].slice(0, limits.tailLinesMax);
       setLines((before) => latestFirst([...latest, ...before]).slice(0, limits.tailLinesMax));
-      setLeft((before) => before + news.left);
+      setLeft((before) => before + batch.left);
     });
     return () => {
       source.close();

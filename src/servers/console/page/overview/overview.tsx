@@ -1,18 +1,18 @@
 import { limits } from '../limits.ts';
-import { useCell } from '../live/cell.ts';
 import { beginningOf, metricsOf, useShown } from '../live/past.ts';
 import { Chart } from '../parts/chart.tsx';
-import { duration, percent, rate } from '../parts/format.ts';
+import { duration, errorRate, rate } from '../parts/format.ts';
+import { Gauge } from '../parts/gauge.tsx';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
-import { place, queryOf, withParameter } from '../place.ts';
+import { useQuery, withParameter } from '../place.ts';
 import { Events } from './events.tsx';
 import { ServiceTable } from './service-table.tsx';
 
 /** Shows rate, errors and latency, for all services or for one. */
 export function Overview() {
   const shown = useShown();
-  const chosen = queryOf(useCell(place)).get('service') ?? '*';
+  const chosen = useQuery().get('service') ?? '*';
   if (shown === undefined) {
     return (
       <>
@@ -24,14 +24,10 @@ export function Overview() {
   const { atMs: toMs, tables } = shown;
   const fromMs = beginningOf(toMs, limits.chartMs);
   const points = metricsOf(chosen, fromMs, toMs);
-  const valuesOf = (read: (row: NonNullable<(typeof points)[number]['row']>) => number | null) =>
-    points.map(({ row }) => (row === undefined ? null : read(row)));
-  const shape = {
-    timesMs: points.map(({ atMs }) => atMs),
-    marks: Object.values(tables.marks),
-    fromMs,
-    toMs,
-  };
+  const valuesOf = (name: 'perS' | 'errorsPerS' | 'p50Ms' | 'p99Ms') =>
+    points.map(({ row }) => row?.[name] ?? null);
+  const marks = Object.values(tables.marks);
+  const shape = { timesMs: points.map(({ atMs }) => atMs), marks, fromMs, toMs };
   const row = tables.services[chosen];
   const edges = Object.values(tables.edges).filter(({ service }) => chosen === '*' || service === chosen);
   const retriesPerS = edges.reduce((sum, edge) => sum + edge.retriesPerS, 0);
@@ -46,11 +42,7 @@ export function Overview() {
       </Heading>
       <dl className="gauges">
         <Gauge name="Requests/s" value={rate(row?.perS)} />
-        <Gauge
-          name="Errors"
-          value={percent(row ? row.errorsPerS / (row.perS || 1) : 0)}
-          isBad={!!row?.errorsPerS}
-        />
+        <Gauge name="Errors" value={errorRate(row)} isBad={!!row?.errorsPerS} />
         <Gauge name="p50 latency" value={duration(row?.p50Ms)} />
         <Gauge name="p99 latency" value={duration(row?.p99Ms)} />
         <Gauge name="Shed/s" value={rate(row?.shedPerS ?? 0)} isBad={!!row?.shedPerS} />
@@ -70,8 +62,8 @@ export function Overview() {
             show={rate}
             topMin={10}
             series={[
-              { name: 'responses', tone: 'data', values: valuesOf(({ perS }) => perS) },
-              { name: 'errors', tone: 'bad', values: valuesOf(({ errorsPerS }) => errorsPerS) },
+              { name: 'responses', tone: 'data', values: valuesOf('perS') },
+              { name: 'errors', tone: 'bad', values: valuesOf('errorsPerS') },
             ]}
           />
           <Chart
@@ -80,33 +72,14 @@ export function Overview() {
             show={duration}
             topMin={10}
             series={[
-              { name: 'p99', tone: 'data', values: valuesOf(({ p99Ms }) => p99Ms) },
-              { name: 'p50', tone: 'second', values: valuesOf(({ p50Ms }) => p50Ms) },
+              { name: 'p99', tone: 'data', values: valuesOf('p99Ms') },
+              { name: 'p50', tone: 'second', values: valuesOf('p50Ms') },
             ]}
           />
         </div>
-        <Events marks={Object.values(tables.marks)} atMs={toMs} />
+        <Events marks={marks} atMs={toMs} />
       </div>
       <ServiceTable shown={shown} chosen={chosen} />
     </>
-  );
-}
-
-interface GaugeProps {
-  readonly name: string;
-  readonly value: string;
-  readonly note?: string | undefined;
-  readonly isBad?: boolean;
-}
-
-function Gauge({ name, value, note, isBad }: GaugeProps) {
-  return (
-    <div data-bad={isBad || undefined}>
-      <dt>{name}</dt>
-      <dd>
-        {value}
-        {note !== undefined && <small>{note}</small>}
-      </dd>
-    </div>
   );
 }

@@ -1,8 +1,8 @@
-import { isPlatformServer } from '../../core/platform-servers.ts';
+import { userServicesOf } from '../../core/services.ts';
 import { limits } from '../limits.ts';
-import type { Now } from '../live/now.ts';
+import type { Now } from '../live/past.ts';
 import { beginningOf, metricsOf } from '../live/past.ts';
-import { duration, percent, rate } from '../parts/format.ts';
+import { duration, errorRate, rate } from '../parts/format.ts';
 import { Dot, healthOf, wordOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
 import { lineOf } from '../parts/sparkline.ts';
@@ -15,10 +15,9 @@ const columns = ['Service', 'Instances', 'Requests/s', 'Errors', 'p50', 'p99', '
 export function ServiceTable({ shown, chosen }: { readonly shown: Now; readonly chosen: string }) {
   const { tables, atMs } = shown;
   const instances = Object.values(tables.instances);
-  const services = new Set(instances.filter((row) => !isPlatformServer(row)).map(({ service }) => service));
   return (
     <Table className="services" columns={columns}>
-      {[...services].map((service) => {
+      {userServicesOf(instances).map((service) => {
         const row = tables.services[service];
         return (
           <tr key={service} data-chosen={service === chosen || undefined}>
@@ -41,9 +40,7 @@ export function ServiceTable({ shown, chosen }: { readonly shown: Now; readonly 
               </Link>
             </td>
             <td>{rate(row?.perS)}</td>
-            <td data-bad={!!row?.errorsPerS || undefined}>
-              {percent(row ? row.errorsPerS / (row.perS || 1) : 0)}
-            </td>
+            <td data-bad={!!row?.errorsPerS || undefined}>{errorRate(row)}</td>
             <td>{duration(row?.p50Ms)}</td>
             <td>{duration(row?.p99Ms)}</td>
             <td>
@@ -61,17 +58,12 @@ const [width, height] = [160, 22];
 function Trend({ service, toMs }: { readonly service: string; readonly toMs: number }) {
   const fromMs = beginningOf(toMs, limits.chartMs);
   const points = metricsOf(service, fromMs, toMs);
-  const values = points.map(({ row }) => row?.perS ?? null);
-  const top = Math.max(1, ...values.map((value) => value ?? 0));
-  const path = lineOf(
-    points.map((point) => point.atMs),
-    values,
-    (ms) => ((ms - fromMs) / (toMs - fromMs)) * width,
-    (value) => height - 1 - (value / top) * (height - 3),
-  );
+  const top = Math.max(1, ...points.map(({ row }) => row?.perS ?? 0));
+  const x = (ms: number): number => ((ms - fromMs) / (toMs - fromMs)) * width;
+  const y = (perS: number): number => height - 1 - (perS / top) * (height - 3);
   return (
     <svg className="trend" width={width} height={height} aria-hidden="true">
-      <path d={path} />
+      <path d={lineOf(points, x, y)} />
     </svg>
   );
 }

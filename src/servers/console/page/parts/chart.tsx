@@ -2,7 +2,7 @@ import { useMemo, useState } from 'react';
 import type uPlot from 'uplot';
 import type { Mark } from '../../wire.ts';
 import { clock } from './format.ts';
-import { colour, Plot } from './plot.tsx';
+import { colour, type Look, Plot, type PlotProps } from './plot.tsx';
 
 interface Series {
   readonly name: string;
@@ -10,17 +10,10 @@ interface Series {
   readonly values: readonly (number | null)[];
 }
 
-interface ChartProps {
+interface ChartProps extends Pick<PlotProps, 'timesMs' | 'fromMs' | 'toMs'>, Pick<Look, 'show' | 'topMin'> {
   readonly title: string;
-  /** The timestamps that all series share, in milliseconds since the epoch. */
-  readonly timesMs: readonly number[];
   readonly series: readonly Series[];
   readonly marks: readonly Mark[];
-  readonly fromMs: number;
-  readonly toMs: number;
-  readonly show: (value: number) => string;
-  /** The minimum top of the scale. */
-  readonly topMin: number;
   readonly height?: number;
   /** Shows the maximum in the legend. Screen readers always get it. */
   readonly showsPeak?: boolean;

@@ -1,3 +1,5 @@
+import type { ServiceRow } from '../../wire.ts';
+
 /** Formats numbers for display: short, and always with a unit. */
 
 const counts = new Intl.NumberFormat('en', { maximumFractionDigits: 0 });
@@ -22,6 +24,9 @@ export function percent(share: number): string {
   if (share < 0.001) return '<0.1 %';
   return share < 0.1 ? `${(share * 100).toFixed(1)} %` : `${Math.round(share * 100)} %`;
 }
+
+export const errorRate = (row: Pick<ServiceRow, 'perS' | 'errorsPerS'> | undefined): string =>
+  percent(row ? row.errorsPerS / (row.perS || 1) : 0);
 
 export function bytes(count: number | null): string {
   return count === null ? '–' : `${Math.round(count / 1024 ** 2)} MB`;

@@ -5,7 +5,7 @@ import { clock } from './format.ts';
 import { useSize } from './size.ts';
 
 /** How a plot looks. It is read once. */
-interface Look {
+export interface Look {
   /** One for each list of values. */
   readonly series: readonly uPlot.Series[];
   readonly show: (value: number) => string;
@@ -15,7 +15,7 @@ interface Look {
   readonly onPoint?: (index: number | undefined) => void;
 }
 
-interface PlotProps {
+export interface PlotProps {
   readonly look: Look;
   /** Ascending, in milliseconds since the epoch. */
   readonly timesMs: readonly number[];

@@ -1,7 +1,6 @@
 import { useEffect, useState } from 'react';
 import { limits } from '../limits.ts';
-import { useCell } from '../live/cell.ts';
-import { goTo, place, queryOf, withParameter } from '../place.ts';
+import { goTo, useQuery, withParameter } from '../place.ts';
 
 interface SearchBoxProps {
   /** The URL parameter that holds the text. It is not trimmed, because a word may follow a trailing space. */
@@ -12,7 +11,7 @@ interface SearchBoxProps {
 
 /** A search box with debounced input. */
 export function SearchBox({ parameter, label, placeholder }: SearchBoxProps) {
-  const given = queryOf(useCell(place)).get(parameter) ?? '';
+  const given = useQuery().get(parameter) ?? '';
   const [text, setText] = useState(given);
   useEffect(() => setText(given), [given]);
   useEffect(() => {

@@ -1,8 +1,5 @@
-interface Sender {
-  readonly service: string;
-  readonly instance: string;
-}
+import type { Source } from '../../../collector/records.ts';
 
 /** Our instances are named after their service; OpenTelemetry's SDKs give theirs a UUID. */
-export const senderOf = ({ service, instance }: Sender): string =>
+export const senderOf = ({ service, instance }: Pick<Source, 'service' | 'instance'>): string =>
   instance.startsWith(service) ? instance : `${service} ${instance}`;

@@ -1,43 +1,29 @@
-/** SVG paths for sparklines: no axes, no cursor, and hundreds on a page. */
+import type { ServicePoint } from '../live/past.ts';
+
+/** SVG paths for sparklines of a request rate: no axes, no cursor, and hundreds on a page. */
+
+type Scale = (value: number) => number;
 
 /** Returns the path of a line, with gaps for missing values. */
-export function lineOf(
-  timesMs: readonly number[],
-  values: readonly (number | null)[],
-  x: (ms: number) => number,
-  y: (value: number) => number,
-): string {
-  let path = '';
-  let isDrawing = false;
-  for (const [index, value] of values.entries()) {
-    if (value !== null)
-      path += `${isDrawing ? 'L' : 'M'}${x(timesMs[index] ?? 0).toFixed(1)} ${y(value).toFixed(1)}`;
-    isDrawing = value !== null;
-  }
-  return path;
+export function lineOf(points: readonly ServicePoint[], x: Scale, y: Scale): string {
+  return segmentsOf(points, x, y)
+    .map((segment) => `M${segment.join('L')}`)
+    .join('');
 }
 
 /** Returns the area below a line, closed separately for each segment. */
-export function areaOf(
-  timesMs: readonly number[],
-  values: readonly (number | null)[],
-  x: (ms: number) => number,
-  y: (value: number) => number,
-): string {
-  let path = '';
-  let firstX: string | undefined;
-  for (const [index, value] of [...values, null].entries()) {
-    const atX = x(timesMs[index] ?? 0).toFixed(1);
-    if (value !== null) {
-      path +=
-        firstX === undefined
-          ? `M${atX} ${y(0)}L${atX} ${y(value).toFixed(1)}`
-          : `L${atX} ${y(value).toFixed(1)}`;
-      firstX ??= atX;
-    } else if (firstX !== undefined) {
-      path += `V${y(0)}Z`;
-      firstX = undefined;
-    }
+export function areaOf(points: readonly ServicePoint[], x: Scale, y: Scale): string {
+  return segmentsOf(points, x, y)
+    .map((segment) => `M${segment[0]?.[0]},${y(0)}L${segment.join('L')}V${y(0)}Z`)
+    .join('');
+}
+
+/** Returns the coordinates of each run of points that have a value. */
+function segmentsOf(points: readonly ServicePoint[], x: Scale, y: Scale): [x: string, y: string][][] {
+  const segments: [string, string][][] = [[]];
+  for (const { atMs, row } of points) {
+    if (row?.perS == null) segments.push([]);
+    else segments.at(-1)?.push([x(atMs).toFixed(1), y(row.perS).toFixed(1)]);
   }
-  return path;
+  return segments.filter((segment) => segment.length > 0);
 }

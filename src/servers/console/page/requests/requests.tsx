@@ -1,25 +1,24 @@
-import type { TraceSummary } from '../../../collector/query/traces.ts';
-import { isPlatformServer } from '../../core/platform-servers.ts';
+import type { TracePage } from '../../../collector/query/traces.ts';
+import { userServicesOf } from '../../core/services.ts';
 import { limits } from '../limits.ts';
 import { useCell } from '../live/cell.ts';
-import { shownMs, useShown } from '../live/past.ts';
-import { useBeat } from '../live/use-beat.ts';
-import { useResponse } from '../live/use-response.ts';
+import { shownMs, useShown, useShownInstances } from '../live/past.ts';
+import { usePolled } from '../live/use-response.ts';
 import { within } from '../logs/filter.ts';
 import { clock, duration } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { Table } from '../parts/table.tsx';
-import { place, queryOf, withParameter } from '../place.ts';
+import { usePath, useQuery, withParameter } from '../place.ts';
 import { Trace } from './trace.tsx';
 
 /** Lists the latest, failed or slow traces, or shows one. */
 export function Requests() {
-  const path = useCell(place);
+  const path = usePath();
   const traceId = /^\/requests\/([0-9a-f]{32})/.exec(path)?.[1];
   const isKnown = useShown() !== undefined;
   if (traceId !== undefined) return <Trace key={traceId} traceId={traceId} />;
-  if (isKnown) return <Latest path={path} />;
+  if (isKnown) return <Latest />;
   return (
     <>
       <Heading title="Requests" />
@@ -28,24 +27,17 @@ export function Requests() {
   );
 }
 
-/** Returns the services with user traffic. The platform's lease renewals alone would fill the list. */
-function useServices(): readonly string[] {
-  const instances = Object.values(useShown()?.tables.instances ?? {});
-  return [...new Set(instances.filter((row) => !isPlatformServer(row)).map(({ service }) => service))];
-}
-
-const slow = { ms: '100', words: 'Slower than 100 ms' };
-
 const columns = ['Request', 'Services', 'Duration', 'Spans', 'Failed spans', 'Time'];
 
-function Latest({ path }: { readonly path: string }) {
-  const given = queryOf(path);
+function Latest() {
+  const given = useQuery();
   const [service, failed, error, slowerMs] = ['service', 'failed', 'error', 'durationMinMs'].map((name) =>
     given.get(name),
   );
   const filter = new URLSearchParams({ limit: String(limits.traces) });
-  const services = useServices();
-  const showsAll = given.get('platform') !== null;
+  // The platform's lease renewals alone would fill the list.
+  const services = userServicesOf(useShownInstances());
+  const showsAll = !!given.get('platform');
   if (service) filter.set('service', service);
   else if (!showsAll) filter.set('service', services.join());
   // Long polls between services take seconds, which is not slow.
@@ -54,39 +46,18 @@ function Latest({ path }: { readonly path: string }) {
   if (error) filter.set('error', 'true');
   if (slowerMs) filter.set('durationMinMs', slowerMs);
   const atMs = useCell(shownMs);
-  const range = within(filter, atMs);
-  const beat = useBeat(atMs === undefined);
-  const { data, trouble, isLoading } = useResponse<{ readonly traces: readonly TraceSummary[] }>(
-    `/api/telemetry/traces?${range}`,
-    beat,
-  );
+  const path = `/api/telemetry/traces?${within(filter, atMs)}`;
+  const { data, trouble, isLoading } = usePolled<Pick<TracePage, 'traces'>>(path, atMs === undefined);
   const traces = data?.traces ?? [];
   return (
     <>
       <Heading title="Requests">
         <p className="scope">
           {service}
-          <Link
-            to={withParameter('failed', failed ? undefined : 'true')}
-            aria-current={!!failed || undefined}
-          >
-            Failed
-          </Link>
-          <Link to={withParameter('error', error ? undefined : 'true')} aria-current={!!error || undefined}>
-            With a failed span
-          </Link>
-          <Link
-            to={withParameter('durationMinMs', slowerMs ? undefined : slow.ms)}
-            aria-current={!!slowerMs || undefined}
-          >
-            {slow.words}
-          </Link>
-          <Link
-            to={withParameter('platform', showsAll ? undefined : 'true')}
-            aria-current={showsAll || undefined}
-          >
-            Include platform requests
-          </Link>
+          <Toggle name="failed" label="Failed" />
+          <Toggle name="error" label="With a failed span" />
+          <Toggle name="durationMinMs" value="100" label="Slower than 100 ms" />
+          <Toggle name="platform" label="Include platform requests" />
           {(service || failed || error || slowerMs) && <Link to="/requests">Show all</Link>}
         </p>
       </Heading>
@@ -113,5 +84,15 @@ function Latest({ path }: { readonly path: string }) {
         </Table>
       )}
     </>
+  );
+}
+
+/** A link that sets or clears a filter in the URL. */
+function Toggle({ name, label, value = 'true' }: { name: string; label: string; value?: string }) {
+  const isOn = !!useQuery().get(name);
+  return (
+    <Link to={withParameter(name, isOn ? undefined : value)} aria-current={isOn || undefined}>
+      {label}
+    </Link>
   );
 }

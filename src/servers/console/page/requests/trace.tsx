@@ -11,9 +11,9 @@ import { choiceText, curlOf, type WaterfallRow, waterfallOf } from './waterfall.
 
 /** Shows one trace with all its spans, attempts and log lines. */
 export function Trace({ traceId }: { readonly traceId: string }) {
-  const { spans, trouble, isGrowing } = useTrace(traceId);
+  const { data, trouble, isGrowing } = useTrace(traceId);
   const instances = useShown()?.tables.instances ?? {};
-  if (spans === undefined) {
+  if (data === undefined) {
     return (
       <>
         <Heading title="Request">
@@ -23,11 +23,11 @@ export function Trace({ traceId }: { readonly traceId: string }) {
       </>
     );
   }
-  const { falls, startMs, durationMs } = waterfallOf(spans);
-  const curl = curlOf(spans, (instance) => instances[instance]?.port);
+  const { rows, startMs, durationMs } = waterfallOf(data.spans);
+  const curl = curlOf(data.spans, (instance) => instances[instance]?.port);
   return (
     <>
-      <Heading title={falls[0]?.span.name ?? 'Request'}>
+      <Heading title={rows[0]?.span.name ?? 'Request'}>
         <p className="scope">
           {duration(durationMs)}, at {clock(startMs)}
           <Link to="/requests">All requests</Link>
@@ -35,8 +35,8 @@ export function Trace({ traceId }: { readonly traceId: string }) {
         {curl !== undefined && <CopyButton text={curl} />}
       </Heading>
       <ol className="waterfall">
-        {falls.map((fall) => (
-          <Step key={fall.span.spanId} fall={fall} durationMs={durationMs} />
+        {rows.map((row) => (
+          <SpanRow key={row.span.spanId} {...row} traceMs={durationMs} />
         ))}
       </ol>
       <TraceLogs traceId={traceId} startMs={startMs} endMs={startMs + durationMs} isGrowing={isGrowing} />
@@ -47,17 +47,11 @@ export function Trace({ traceId }: { readonly traceId: string }) {
 /** The maximum indent in rem, which leaves space for the names of deep spans. */
 const indentMax = 16;
 
-function Step({
-  fall: { span, depth, afterMs },
-  durationMs,
-}: {
-  readonly fall: WaterfallRow;
-  readonly durationMs: number;
-}) {
+function SpanRow({ span, depth, afterMs, traceMs }: WaterfallRow & { readonly traceMs: number }) {
   const { name, isError, statusText, kind } = span;
-  const stack = (span.fields as Readonly<Record<string, unknown>> | undefined)?.['exception.stacktrace'];
+  const stack = span.fields['exception.stacktrace'];
   const choice = choiceText(span);
-  const left = (afterMs / durationMs) * 100;
+  const left = (afterMs / traceMs) * 100;
   return (
     <li data-bad={isError || undefined} data-kind={kind}>
       <div className="what" style={{ paddingLeft: `${Math.min(depth, indentMax)}rem` }}>
@@ -66,7 +60,7 @@ function Step({
         {isError && <small className="note wrong">{statusText || 'failed'}</small>}
       </div>
       <div className="when">
-        <i style={{ left: `${left}%`, width: `max(2px, ${(span.durationMs / durationMs) * 100}%)` }} />
+        <i style={{ left: `${left}%`, width: `max(2px, ${(span.durationMs / traceMs) * 100}%)` }} />
         <span className="took" data-side={left > 70 ? 'before' : undefined} style={{ left: `${left}%` }}>
           {duration(span.durationMs)}
         </span>

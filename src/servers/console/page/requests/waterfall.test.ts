@@ -26,8 +26,8 @@ it('nests spans under their parents, and shows orphaned spans at the top level',
     span('b', 'a', 102),
     span('c', 'b', 130),
   ];
-  const { falls, startMs, durationMs } = waterfallOf(spans);
-  expect(falls.map(({ span: { spanId }, depth, afterMs }) => [spanId, depth, afterMs])).toEqual([
+  const { rows, startMs, durationMs } = waterfallOf(spans);
+  expect(rows.map(({ span: { spanId }, depth, afterMs }) => [spanId, depth, afterMs])).toEqual([
     ['a', 0, 0],
     ['b', 1, 2],
     ['c', 2, 30],
@@ -39,8 +39,8 @@ it('nests spans under their parents, and shows orphaned spans at the top level',
 it('shows every span of a very deep or cyclic trace', () => {
   const deep = Array.from({ length: 10_000 }, (_, depth) => span(`${depth}`, `${depth - 1}`, depth));
   const circle = [span('a', 'b', 0), span('b', 'a', 1), span('own', 'own', 2)];
-  const { falls } = waterfallOf([...deep, ...circle]);
-  expect(falls.slice(-4).map(({ span: { spanId }, depth }) => [spanId, depth])).toEqual([
+  const { rows } = waterfallOf([...deep, ...circle]);
+  expect(rows.slice(-4).map(({ span: { spanId }, depth }) => [spanId, depth])).toEqual([
     ['9999', 9_999],
     ['a', 0],
     ['b', 1],

@@ -9,7 +9,7 @@ export interface WaterfallRow {
 }
 
 export interface Waterfall {
-  readonly falls: readonly WaterfallRow[];
+  readonly rows: readonly WaterfallRow[];
   readonly startMs: number;
   readonly durationMs: number;
 }
@@ -33,15 +33,11 @@ export function waterfallOf(spans: readonly FoundSpan[]): Waterfall {
       waiting.push(...below.map((child) => ({ span: child, depth: depth + 1 })).reverse());
     }
   }
-  return { falls: [...placed.values()], startMs, durationMs: Math.max(0.001, endMs - startMs) };
+  return { rows: [...placed.values()], startMs, durationMs: Math.max(0.001, endMs - startMs) };
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-export const fieldsOf = (span: FoundSpan): Fields => (span.fields ?? {}) as Fields;
-
 /** Describes how an attempt's instance was chosen: `attempt 2, to echo-a-1, chosen by p2c, skipped ...`. */
-export function choiceText(span: FoundSpan): string | undefined {
-  const fields = fieldsOf(span);
+export function choiceText({ fields }: FoundSpan): string | undefined {
   const instance = fields['holdfast.instance'];
   if (instance === undefined) return undefined;
   const attempt = Number(fields['holdfast.attempt'] ?? 1);
@@ -62,10 +58,10 @@ export function curlOf(
   spans: readonly FoundSpan[],
   portOf: (instance: string) => number | undefined,
 ): string | undefined {
-  const first = spans.find((span) => span.kind === 'server' && fieldsOf(span)['url.path'] !== undefined);
+  const first = spans.find((span) => span.kind === 'server' && span.fields['url.path'] !== undefined);
   const port = first && portOf(first.instance);
   if (first === undefined || port === undefined) return undefined;
-  const fields = fieldsOf(first);
+  const { fields } = first;
   const method = String(fields['http.request.method'] ?? 'GET');
   if (!/^[A-Z]+$/.test(method)) return undefined;
   const url = new URL(`http://localhost:${port}`);

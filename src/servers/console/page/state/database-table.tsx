@@ -1,20 +1,19 @@
 import { limits } from '../limits.ts';
-import type { Now } from '../live/now.ts';
 import { momentsBetween } from '../live/past.ts';
 import { count, duration, percent, rate } from '../parts/format.ts';
 import { Table } from '../parts/table.tsx';
 import { serversOf } from './databases.ts';
-import type { Group } from './replicas.ts';
+import type { GroupProps } from './replicas.ts';
 
 /** The servers of a service's database. */
-export function DatabaseTable({ group, shown }: { readonly group: Group; readonly shown: Now }) {
+export function DatabaseTable({ service, replicas, shown }: GroupProps) {
   const [earlier = shown] = momentsBetween(shown.atMs - limits.databaseReadsMs, shown.atMs);
-  const servers = serversOf(group.replicas, earlier.tables.instances);
+  const servers = serversOf(replicas, earlier.tables.instances);
   const total = servers.reduce((sum, { reads }) => sum + reads, 0);
   const seconds = (shown.atMs - earlier.atMs) / 1_000;
   return (
     <section className="replicas">
-      <h2>{group.service}: database</h2>
+      <h2>{service}: database</h2>
       <Table columns={['Server', 'Role', 'Lag', 'Bytes behind', 'Reads/s', 'Share of reads']}>
         {servers.map(({ name, roles, lagMs, lagBytes, reads }) => (
           <tr key={name}>

@@ -1,16 +1,14 @@
 import type { KeyVersion } from '../../../../storage/causal-store/index.ts';
 import type { KeyVersions } from '../../versions.ts';
-import { useCell } from '../live/cell.ts';
-import { useBeat } from '../live/use-beat.ts';
-import { useResponse } from '../live/use-response.ts';
+import { usePolled } from '../live/use-response.ts';
 import { clock } from '../parts/format.ts';
 import { SearchBox } from '../parts/search-box.tsx';
 import { Table } from '../parts/table.tsx';
-import { place, queryOf } from '../place.ts';
+import { useQuery } from '../place.ts';
 
 /** Shows each replica's current value for a key. */
 export function KeyLookup({ service }: { readonly service: string }) {
-  const key = queryOf(useCell(place)).get('key') ?? '';
+  const key = useQuery().get('key') ?? '';
   return (
     <div className="lookup">
       <div>
@@ -27,9 +25,8 @@ export function KeyLookup({ service }: { readonly service: string }) {
 }
 
 function Versions({ service, name }: { readonly service: string; readonly name: string }) {
-  const beat = useBeat(true);
   const path = `/api/versions/${encodeURIComponent(service)}?key=${encodeURIComponent(name)}`;
-  const { data, trouble } = useResponse<KeyVersions>(path, beat);
+  const { data, trouble } = usePolled<KeyVersions>(path);
   if (data === undefined) return <p className="scope">{trouble ?? 'Querying the replicas.'}</p>;
   const replicas = Object.entries(data.replicas);
   const versions = replicas.flatMap(([, replica]) =>

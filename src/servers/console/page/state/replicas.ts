@@ -1,4 +1,6 @@
+import { servicesWith } from '../../core/services.ts';
 import type { InstanceRow } from '../../wire.ts';
+import type { Now } from '../live/past.ts';
 
 /** Instances of a service that replicate the same state, according to their protocol metrics. */
 export interface Group {
@@ -6,17 +8,19 @@ export interface Group {
   readonly replicas: readonly InstanceRow[];
 }
 
-/** `store`: a causal store; `log`: a replicated log; `db`: a database. */
-export const protocols = ['store', 'log', 'db'] as const;
-export type Protocol = (typeof protocols)[number];
+/**
+ * Finds the causal stores, replicated logs or databases. An instance without metrics is included if others of
+ * its service report them.
+ */
+export function groupsOf(instances: readonly InstanceRow[], protocol: 'store' | 'log' | 'db'): Group[] {
+  return [...Map.groupBy(instances, ({ service }) => service)]
+    .filter(([, replicas]) => servicesWith(replicas, `${protocol}.`).length > 0)
+    .map(([service, replicas]) => ({ service, replicas }));
+}
 
-/** An instance without metrics is included if others of its service report them. */
-export function groupsOf(instances: readonly InstanceRow[], protocol: Protocol): Group[] {
-  const hasMetrics = (each: InstanceRow): boolean =>
-    Object.keys(each.protocol).some((name) => name.startsWith(`${protocol}.`));
-  return [...Map.groupBy(instances, ({ service }) => service)].flatMap(([service, replicas]) =>
-    replicas.some(hasMetrics) ? [{ service, replicas }] : [],
-  );
+/** A group, and the snapshot in which it is shown. */
+export interface GroupProps extends Group {
+  readonly shown: Now;
 }
 
 /** Names a peer by its instance if known, and otherwise by the port that distinguishes it on a machine. */

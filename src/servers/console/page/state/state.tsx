@@ -1,8 +1,8 @@
 import type { InstanceRow } from '../../wire.ts';
 import { limits } from '../limits.ts';
 import { useCell } from '../live/cell.ts';
-import type { Now } from '../live/now.ts';
-import { beginningOf, momentsBetween, shownMs, useShown } from '../live/past.ts';
+import type { Now } from '../live/past.ts';
+import { beginningOf, momentsBetween, shownMs, useShown, useShownInstances } from '../live/past.ts';
 import { Chart } from '../parts/chart.tsx';
 import { count } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
@@ -10,13 +10,13 @@ import { Dot, healthOf } from '../parts/health.tsx';
 import { Table } from '../parts/table.tsx';
 import { DatabaseTable } from './database-table.tsx';
 import { KeyLookup } from './key-lookup.tsx';
-import { byPeer, type Group, groupsOf, nameOf } from './replicas.ts';
+import { byPeer, type GroupProps, groupsOf, nameOf } from './replicas.ts';
 import { Vectors } from './vectors.tsx';
 
 type Column = readonly [title: string, read: (replica: InstanceRow) => string];
 
 /** `none` is the value of a metric that is absent while the instance reports others. */
-const figure =
+const metric =
   (name: string, none?: number) =>
   ({ protocol, isSilent }: InstanceRow): string => {
     const value = protocol[name] ?? (isSilent ? undefined : none);
@@ -39,8 +39,7 @@ const lags =
 /** Shows the replicated state of services, and each replica's progress. */
 export function State() {
   const shown = useShown();
-  const isLive = useCell(shownMs) === undefined;
-  const instances = Object.values(shown?.tables.instances ?? {});
+  const instances = useShownInstances();
   const [logs, stores] = [groupsOf(instances, 'log'), groupsOf(instances, 'store')];
   const databases = groupsOf(instances, 'db');
   return (
@@ -49,44 +48,39 @@ export function State() {
       {logs.length + stores.length + databases.length === 0 && (
         <EmptyState title="No service has a database, a causal store or a replicated log." />
       )}
-      {shown !== undefined &&
-        databases.map((group) => <DatabaseTable key={group.service} group={group} shown={shown} />)}
-      {shown !== undefined &&
-        logs.map((group) => <ReplicatedLog key={group.service} group={group} shown={shown} />)}
-      {shown !== undefined &&
-        stores.map(({ service, replicas }) => (
-          <section key={service} className="replicas">
-            <h2>{service}: causal store</h2>
-            <ReplicaTable
-              replicas={replicas}
-              atMs={shown.atMs}
-              columns={[
-                [
-                  'Live peers',
-                  ({ protocol }) =>
-                    `${protocol['store.live'] ?? '–'} of ${protocol['store.members'] ?? '–'}`,
-                ],
-                ['Keys', figure('store.keys')],
-                ['Tombstones', figure('store.tombstones')],
-                ['Awaiting dependencies', figure('store.held')],
-                ['Waiting requests', figure('store.waiting')],
-              ]}
-            />
-            <Vectors replicas={replicas} shown={shown} />
-            {isLive && <KeyLookup service={service} />}
-          </section>
-        ))}
+      {shown && databases.map((group) => <DatabaseTable key={group.service} {...group} shown={shown} />)}
+      {shown && logs.map((group) => <ReplicatedLog key={group.service} {...group} shown={shown} />)}
+      {shown && stores.map((group) => <CausalStore key={group.service} {...group} shown={shown} />)}
     </>
   );
 }
 
-function ReplicatedLog({
-  group: { service, replicas },
-  shown,
-}: {
-  readonly group: Group;
-  readonly shown: Now;
-}) {
+const livePeers = ({ protocol }: InstanceRow): string =>
+  `${protocol['store.live'] ?? '–'} of ${protocol['store.members'] ?? '–'}`;
+
+function CausalStore({ service, replicas, shown }: GroupProps) {
+  const isLive = useCell(shownMs) === undefined;
+  return (
+    <section className="replicas">
+      <h2>{service}: causal store</h2>
+      <ReplicaTable
+        replicas={replicas}
+        atMs={shown.atMs}
+        columns={[
+          ['Live peers', livePeers],
+          ['Keys', metric('store.keys')],
+          ['Tombstones', metric('store.tombstones')],
+          ['Awaiting dependencies', metric('store.held')],
+          ['Waiting requests', metric('store.waiting')],
+        ]}
+      />
+      <Vectors service={service} replicas={replicas} shown={shown} />
+      {isLive && <KeyLookup service={service} />}
+    </section>
+  );
+}
+
+function ReplicatedLog({ service, replicas, shown }: GroupProps) {
   const { atMs: toMs, tables } = shown;
   const fromMs = beginningOf(toMs, limits.pastMs);
   const moments = [...momentsBetween(fromMs, toMs), shown];
@@ -102,10 +96,10 @@ function ReplicatedLog({
         atMs={toMs}
         columns={[
           ['Role', roleOf],
-          ['Term', figure('log.term')],
-          ['Applied index', figure('log.applied')],
-          ['Last log index', figure('log.last')],
-          ['Elections started', figure('log.elections', 0)],
+          ['Term', metric('log.term')],
+          ['Applied index', metric('log.applied')],
+          ['Last log index', metric('log.last')],
+          ['Elections started', metric('log.elections', 0)],
           ['Follower lag', lags('log.lag', replicas)],
         ]}
       />

@@ -1,25 +1,18 @@
-import type { InstanceRow } from '../../wire.ts';
-import type { Now } from '../live/now.ts';
 import { momentsBetween } from '../live/past.ts';
 import { count } from '../parts/format.ts';
-import { lackOf, livesIn, type Vector, vectorOf, writerOf } from './replicas.ts';
+import { type GroupProps, lackOf, livesIn, type Vector, vectorOf, writerOf } from './replicas.ts';
 
 /** A write that one replica had this long ago, and another still lacks, is no longer in flight. */
-const onItsWayMs = 2_000;
+const inFlightMs = 2_000;
 /** How far back to search for the latest full snapshot before that time. */
 const lookBackMs = 20_000;
-
-interface VectorsProps {
-  readonly replicas: readonly InstanceRow[];
-  readonly shown: Now;
-}
 
 /**
  * The version vectors of a causal store: how many writes of each incarnation each replica has. Instances are
  * scraped one after another, so very recent writes do not count as missing.
  */
-export function Vectors({ replicas, shown }: VectorsProps) {
-  const before = momentsBetween(shown.atMs - lookBackMs, shown.atMs - onItsWayMs).at(-1);
+export function Vectors({ replicas, shown }: GroupProps) {
+  const before = momentsBetween(shown.atMs - lookBackMs, shown.atMs - inFlightMs).at(-1);
   const all = replicas.map(vectorOf);
   const lives = livesIn(all, replicas);
   const earlier = replicas.map(({ instance }) => vectorOf(before?.tables.instances[instance]));

@@ -1,3 +1,4 @@
+import { servicesOf } from '../../core/services.ts';
 import type { EdgeRow, InstanceRow } from '../../wire.ts';
 
 /** The positions on the map, in pixels. Callers are to the left of the services they call. */
@@ -40,7 +41,7 @@ export function layOut(
   edges: readonly EdgeRow[],
   width: number,
 ): Layout {
-  const services = [...new Set(instances.map(({ service }) => service))];
+  const services = servicesOf(instances);
   const known = edges.filter(
     ({ caller, service }) => caller !== service && services.includes(caller) && services.includes(service),
   );

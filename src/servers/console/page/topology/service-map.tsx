@@ -1,8 +1,8 @@
 import { Controls, MiniMap, ReactFlow, type Viewport } from '@xyflow/react';
 import { type FocusEvent, useEffect, useEffectEvent, useMemo, useState } from 'react';
-import { isPlatformServer } from '../../core/platform-servers.ts';
+import { isPlatformServer } from '../../core/services.ts';
 import { limits } from '../limits.ts';
-import type { Now } from '../live/now.ts';
+import type { Now } from '../live/past.ts';
 import { healthOf } from '../parts/health.tsx';
 import { type Size, useSize } from '../parts/size.ts';
 import { type CallEdge, CallLine } from './call-edge.tsx';

@@ -1,6 +1,6 @@
 import { Handle, type Node, type NodeProps, Position } from '@xyflow/react';
 import type { EdgeRow, ServiceRow } from '../../wire.ts';
-import { duration, percent, rate } from '../parts/format.ts';
+import { duration, errorRate, rate } from '../parts/format.ts';
 import { Dot, type Health, wordOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
 import { withParameter } from '../place.ts';
@@ -37,7 +37,7 @@ export function ServiceBox({ id: service, data }: NodeProps<ServiceNode>) {
       <span className="load">
         {row?.perS == null ? '–' : `${rate(row.perS)}/s`}
         {row?.p99Ms != null && ` · ${duration(row.p99Ms)}`}
-        {!!row?.errorsPerS && <b className="wrong"> · {percent(row.errorsPerS / (row.perS || 1))}</b>}
+        {!!row?.errorsPerS && <b className="wrong"> · {errorRate(row)}</b>}
       </span>
       <span className="dots">
         {healths.map(({ name, health }) => (

@@ -1,19 +1,18 @@
-import { isPlatformServer } from '../../core/platform-servers.ts';
+import { isPlatformServer } from '../../core/services.ts';
 import { InstanceTable } from '../instances/instance-table.tsx';
-import { useCell } from '../live/cell.ts';
-import { useShown } from '../live/past.ts';
+import { useShown, useShownInstances } from '../live/past.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Dot, healthOf, healths, wordOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
-import { place, queryOf, withParameter } from '../place.ts';
+import { useQuery, withParameter } from '../place.ts';
 import { ServiceMap } from './service-map.tsx';
 
 /** The screen with the service map. */
 export function Topology() {
   const shown = useShown();
-  const chosen = queryOf(useCell(place)).get('service') ?? undefined;
-  const { tables, atMs } = shown ?? { tables: undefined, atMs: 0 };
-  const instances = Object.values(tables?.instances ?? {});
+  const chosen = useQuery().get('service') ?? undefined;
+  const atMs = shown?.atMs ?? 0;
+  const instances = useShownInstances();
   const platform = instances.filter(isPlatformServer);
   return (
     <>

@@ -1,6 +1,5 @@
 import { useState } from 'react';
-import { notice, showOutcome } from '../live/act.ts';
-import { request } from '../live/request.ts';
+import { post } from '../live/act.ts';
 
 export interface Choice {
   readonly label: string;
@@ -8,21 +7,13 @@ export interface Choice {
   readonly body: object;
 }
 
-interface ResolveProps {
-  readonly choices: readonly Choice[];
-  onAction(): void;
-}
-
 /** An operator's decision, which cannot be undone and so needs a reason. */
-export function Resolve({ choices, onAction }: ResolveProps) {
+export function Resolve({ choices }: { readonly choices: readonly Choice[] }) {
   const [reason, setReason] = useState('');
-  const act = ({ path, body }: Choice) =>
-    showOutcome(async () => {
-      await request(path, { ...body, reason });
-      notice.set({ text: 'The decision is recorded.', isBad: false });
-      setReason('');
-      onAction();
-    });
+  const act = async ({ path, body }: Choice): Promise<void> => {
+    const response = await post(path, { ...body, reason }, 'The decision is recorded.');
+    if (response !== undefined) setReason('');
+  };
   return (
     <p className="actions">
       <label>

@@ -1,17 +1,13 @@
 import { useState } from 'react';
 import type { TransactionDetails } from '../../../../application/transactions/index.ts';
 import type { ListedTransaction, TransactionList } from '../../transactions.ts';
-import type { InstanceRow } from '../../wire.ts';
-import { notice, showOutcome } from '../live/act.ts';
-import { useCell } from '../live/cell.ts';
-import { request } from '../live/request.ts';
-import { useBeat } from '../live/use-beat.ts';
-import { useResponse } from '../live/use-response.ts';
+import { post } from '../live/act.ts';
+import { usePolled } from '../live/use-response.ts';
 import { dateAndTime } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { Table } from '../parts/table.tsx';
-import { goTo, place, queryOf, withParameter } from '../place.ts';
+import { goTo, useQuery, withParameter } from '../place.ts';
 import { Resolve } from './resolve.tsx';
 
 const states = ['stuck', 'running', 'waiting', 'compensating', 'committed', 'aborted', 'abandoned'];
@@ -19,18 +15,12 @@ const states = ['stuck', 'running', 'waiting', 'compensating', 'committed', 'abo
 /** A lock of a healthy transaction is gone within milliseconds. */
 const lockAgeMsMin = 3_000;
 
-export const hasTransactions = (instances: readonly InstanceRow[]): boolean =>
-  instances.some(({ protocol }) => Object.keys(protocol).some((name) => name.startsWith('transactions.')));
-
 /** The transactions of all coordinators, stuck ones first, and the steps of the chosen one. */
 export function Transactions() {
-  const query = queryOf(useCell(place));
+  const query = useQuery();
   const [state, id, service] = [query.get('state') ?? '', query.get('id'), query.get('service')];
-  const [actions, setActions] = useState(0);
-  const again = useBeat(true) + actions;
-  const { data, trouble } = useResponse<TransactionList>(
+  const { data, trouble } = usePolled<TransactionList>(
     `/api/transactions?${new URLSearchParams({ state })}`,
-    again,
   );
   return (
     <>
@@ -45,31 +35,22 @@ export function Transactions() {
           </select>
         </label>
       </Heading>
-      {id !== null && service !== null && (
-        <Chosen key={id} {...{ id, service, again }} onAction={() => setActions(actions + 1)} />
-      )}
+      {id !== null && service !== null && <Chosen key={id} id={id} service={service} />}
       {[...(trouble === undefined ? [] : [trouble]), ...(data?.problems ?? [])].map((problem) => (
         <EmptyState key={problem} title={problem} />
       ))}
       {data?.locks
         .filter(({ sinceMs }) => Date.now() - sinceMs > lockAgeMsMin)
         .map((held) => (
-          <Held key={`${held.service} ${held.id}`} held={held} onAction={() => setActions(actions + 1)} />
+          <Held key={`${held.service} ${held.id}`} {...held} />
         ))}
       {data?.transactions.length === 0 && <EmptyState title="No transactions match." />}
-      {data !== undefined && data.transactions.length > 0 && (
-        <List transactions={data.transactions} chosen={id} state={state} />
-      )}
+      {data !== undefined && data.transactions.length > 0 && <List transactions={data.transactions} />}
     </>
   );
 }
 
-interface HeldProps {
-  readonly held: TransactionList['locks'][number];
-  onAction(): void;
-}
-
-function Held({ held: { id, service, keyCount, sinceMs }, onAction }: HeldProps) {
+function Held({ id, service, keyCount, sinceMs }: TransactionList['locks'][number]) {
   const [skipHandler, setSkipHandler] = useState(false);
   const path = `/api/transactions/${encodeURIComponent(service)}/${id}/release`;
   const choices = ['commit', 'abort'].map((outcome) => ({
@@ -91,18 +72,14 @@ function Held({ held: { id, service, keyCount, sinceMs }, onAction }: HeldProps)
           Skip the handler
         </label>
       </p>
-      <Resolve {...{ choices, onAction }} />
+      <Resolve choices={choices} />
     </section>
   );
 }
 
-interface ListProps {
-  readonly transactions: readonly ListedTransaction[];
-  readonly chosen: string | null;
-  readonly state: string;
-}
-
-function List({ transactions, chosen, state: filter }: ListProps) {
+function List({ transactions }: Pick<TransactionList, 'transactions'>) {
+  const query = useQuery();
+  const filter = query.get('state') ?? '';
   return (
     <Table
       className="transactions"
@@ -110,7 +87,7 @@ function List({ transactions, chosen, state: filter }: ListProps) {
       columns={['Transaction', 'State', 'Kind', 'Coordinator', 'Started', 'Step']}
     >
       {transactions.map(({ id, name, state, kind, service, createdMs, steps }) => (
-        <tr key={id} data-chosen={id === chosen || undefined}>
+        <tr key={id} data-chosen={id === query.get('id') || undefined}>
           <th scope="row">
             <Link to={`/transactions?${new URLSearchParams({ state: filter, service, id })}`}>
               {name} {id.slice(0, 8)}
@@ -130,17 +107,8 @@ function List({ transactions, chosen, state: filter }: ListProps) {
   );
 }
 
-interface ResolutionsProps {
-  readonly details: TransactionDetails;
-  readonly path: string;
-  onAction(): void;
-}
-
-function Resolutions({
-  details: { skippable: step, mayAbort, decision, resolutions = [] },
-  path,
-  onAction,
-}: ResolutionsProps) {
+function Resolutions({ details, path }: { readonly details: TransactionDetails; readonly path: string }) {
+  const { skippable: step, mayAbort, decision, resolutions = [] } = details;
   const skip = decision === 'abort' ? `Skip the compensation of ${step}` : `Skip ${step}`;
   const choices = [{ label: skip, path: `${path}/skip`, body: { step } }];
   if (mayAbort)
@@ -152,29 +120,17 @@ function Resolutions({
           An operator chose {action} for {step} at {dateAndTime(atMs)}: {reason}
         </p>
       ))}
-      {step !== undefined && <Resolve {...{ choices, onAction }} />}
+      {step !== undefined && <Resolve choices={choices} />}
     </>
   );
 }
 
-interface ChosenProps {
-  readonly id: string;
-  readonly service: string;
-  readonly again: number;
-  onAction(): void;
-}
-
-function Chosen({ id, service, again, onAction }: ChosenProps) {
+function Chosen({ id, service }: Pick<ListedTransaction, 'id' | 'service'>) {
   const path = `/api/transactions/${encodeURIComponent(service)}/${encodeURIComponent(id)}`;
-  const { data, trouble } = useResponse<TransactionDetails>(path, again);
+  const { data, trouble } = usePolled<TransactionDetails>(path);
   if (data === undefined) return trouble === undefined ? null : <EmptyState title={trouble} />;
   const { name, state, decision, cause, nextMs, traceId, mayCancel, mayRetry, steps } = data;
-  const act = (action: string, text: string) => () =>
-    showOutcome(async () => {
-      await request(`${path}/${action}`, {});
-      notice.set({ text, isBad: false });
-      onAction();
-    });
+  const act = (action: string, text: string) => () => post(`${path}/${action}`, {}, text);
   return (
     <section className="transaction" aria-label="Selected transaction">
       <h2>
@@ -194,7 +150,7 @@ function Chosen({ id, service, again, onAction }: ChosenProps) {
           Cancel and compensate
         </button>
       </p>
-      <Resolutions details={data} {...{ path, onAction }} />
+      <Resolutions details={data} path={path} />
       <Table
         className="transactions"
         aria-label="Steps"

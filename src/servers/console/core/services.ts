@@ -1,0 +1,20 @@
+import type { ProcessRow } from '../../../operations/control/index.ts';
+import type { InstanceRow } from '../wire.ts';
+
+/** Whether a process only serves the platform, so that its requests are not user traffic. */
+export const isPlatformServer = ({ role }: Pick<ProcessRow, 'role'>): boolean =>
+  role !== 'service' && role !== 'gateway';
+
+export const servicesOf = (rows: readonly Pick<ProcessRow, 'service'>[]): string[] => [
+  ...new Set(rows.map(({ service }) => service)),
+];
+
+/** Lists the services that have user traffic. */
+export const userServicesOf = (rows: readonly ProcessRow[]): string[] =>
+  servicesOf(rows.filter((row) => !isPlatformServer(row)));
+
+/** Lists the services that report a protocol metric with one of these name prefixes. */
+export function servicesWith(rows: readonly InstanceRow[], ...prefixes: readonly string[]): string[] {
+  const isMatch = (metric: string): boolean => prefixes.some((prefix) => metric.startsWith(prefix));
+  return servicesOf(rows.filter(({ protocol }) => Object.keys(protocol).some(isMatch)));
+}
