@@ -5,6 +5,7 @@ import { Appointments } from './appointments/appointments.tsx';
 import { WorkingHours } from './appointments/hours.tsx';
 import { Booking } from './appointments/slots.tsx';
 import { Barbers } from './barbers/barbers.tsx';
+import { Unread } from './chats/chat-list.tsx';
 import { chats, refreshChats } from './chats/chats.ts';
 import { ChatsView } from './chats/chats-view.tsx';
 import { Dashboard } from './dashboard/dashboard.tsx';
@@ -38,7 +39,8 @@ function Inside({ session: current }: { readonly session: Session }) {
   useEffect(() => {
     if (place === undefined) go(current.userType === 'customer' ? '/barbers' : '/chats', { replace: true });
   }, [place, current]);
-  useUpkeep();
+  useRefreshing();
+  const unread = (useStore(chats) ?? []).reduce((sum, chat) => sum + chat.unread, 0);
   const part = path.split('/')[2];
   return (
     <div className="inside">
@@ -53,7 +55,7 @@ function Inside({ session: current }: { readonly session: Session }) {
           {places.map(([to, name]) => (
             <Link key={to} to={to} aria-current={place === to ? 'page' : undefined}>
               {name}
-              {to === '/chats' && <Unread />}
+              {to === '/chats' && <Unread count={unread} max={99} />}
             </Link>
           ))}
         </nav>
@@ -75,34 +77,23 @@ function Inside({ session: current }: { readonly session: Session }) {
   );
 }
 
-function Unread() {
-  const count = (useStore(chats) ?? []).reduce((sum, chat) => sum + chat.unread, 0);
-  if (count === 0) return null;
-  return (
-    <span className="count">
-      {count > 99 ? '99+' : count}
-      <span className="aside"> unread</span>
-    </span>
-  );
-}
-
 /** Refreshes the chat list and the token while the page is open. */
-function useUpkeep(): void {
+function useRefreshing(): void {
   useEffect(() => {
-    const look = (): void => {
+    const refresh = (): void => {
       if (document.visibilityState === 'visible') void refreshChats();
     };
-    look();
+    refresh();
     const timers = [
-      setInterval(look, limits.chatsRefreshMs),
+      setInterval(refresh, limits.chatsRefreshMs),
       setInterval(() => void freshSession(), limits.tokenCheckMs),
     ];
-    document.addEventListener('visibilitychange', look);
-    addEventListener('online', look);
+    document.addEventListener('visibilitychange', refresh);
+    addEventListener('online', refresh);
     return () => {
       for (const timer of timers) clearInterval(timer);
-      document.removeEventListener('visibilitychange', look);
-      removeEventListener('online', look);
+      document.removeEventListener('visibilitychange', refresh);
+      removeEventListener('online', refresh);
     };
   }, []);
 }

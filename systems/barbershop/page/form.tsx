@@ -1,8 +1,8 @@
 import { InvalidInput } from 'holdfast/client';
 import {
+  type ComponentProps,
   createContext,
   type FormEvent,
-  type InputHTMLAttributes,
   type ReactNode,
   use,
   useId,
@@ -26,36 +26,34 @@ interface FormProps {
 
 /** A rejected form keeps its input and shows the errors. An accepted one is cleared. */
 export function Form({ send, children }: FormProps) {
-  const [state, setState] = useState<FormState>({ isBusy: false });
+  const [isBusy, setBusy] = useState(false);
+  const [errors, setErrors] = useState<Omit<FormState, 'isBusy'>>({});
   const submit = async (event: FormEvent<HTMLFormElement>): Promise<void> => {
     event.preventDefault();
-    if (state.isBusy) return;
+    if (isBusy) return;
     const form = event.currentTarget;
-    setState({ isBusy: true });
+    setBusy(true);
+    setErrors({});
     try {
       await send(Object.fromEntries(new FormData(form)) as Record<string, string>);
       form.reset();
-      setState({ isBusy: false });
     } catch (error) {
-      setState({ isBusy: false });
       const fields = error instanceof InvalidInput ? error.fields : [];
       const first = form.elements.namedItem(fields[0]?.field ?? '') as HTMLElement | null;
-      setState({
-        isBusy: false,
-        fields,
-        problem: first ? 'Please correct the marked fields.' : problemOf(error),
-      });
+      setErrors({ fields, problem: first ? 'Please correct the marked fields.' : problemOf(error) });
       first?.focus();
+    } finally {
+      setBusy(false);
     }
   };
   return (
-    <State value={state}>
+    <State value={{ isBusy, ...errors }}>
       <form onSubmit={submit}>{children}</form>
     </State>
   );
 }
 
-interface FieldProps extends InputHTMLAttributes<HTMLInputElement> {
+interface FieldProps extends ComponentProps<'input'> {
   readonly name: string;
   readonly label: string;
 }
@@ -87,12 +85,17 @@ export function Submit({ children }: { readonly children: string }) {
   const { isBusy, problem } = use(State);
   return (
     <>
-      <p className="problem" role="alert">
-        {problem}
-      </p>
+      <Problem>{problem}</Problem>
       <button type="submit" className="main" aria-disabled={isBusy} data-busy={isBusy || undefined}>
         {children}
       </button>
     </>
   );
 }
+
+/** A live region for an error message. It is there while empty, so that screen readers announce the text. */
+export const Problem = ({ children }: { readonly children: ReactNode }) => (
+  <p className="problem" role="alert">
+    {children}
+  </p>
+);

@@ -1,21 +1,12 @@
-import type { AnchorHTMLAttributes, MouseEvent, ReactNode } from 'react';
+import type { ComponentProps, MouseEvent } from 'react';
 import { go, hrefOf } from './address.ts';
 
-interface LinkProps extends Omit<AnchorHTMLAttributes<HTMLAnchorElement>, 'href'> {
-  readonly to: string;
-  readonly children: ReactNode;
-}
-
 /** A link within the page. It does not reload the page, unless the user opens it in another tab. */
-export function Link({ to, children, ...others }: LinkProps) {
+export function Link({ to, ...others }: { readonly to: string } & Omit<ComponentProps<'a'>, 'href'>) {
   const follow = (event: MouseEvent): void => {
     if (event.button !== 0 || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
     event.preventDefault();
     go(to);
   };
-  return (
-    <a {...others} href={hrefOf(to)} onClick={follow}>
-      {children}
-    </a>
-  );
+  return <a {...others} href={hrefOf(to)} onClick={follow} />;
 }

@@ -1,5 +1,6 @@
 import type { ReactNode } from 'react';
 import { Pole } from './pole.tsx';
+import type { Loaded } from './use-loaded.ts';
 
 interface NoticeProps {
   /** A loading state, which is shown only if it lasts. */
@@ -15,4 +16,22 @@ export function Notice({ waits = false, children }: NoticeProps) {
       <div>{children}</div>
     </div>
   );
+}
+
+/** Says that something could not be loaded, and offers to try again. */
+export function Failure({ retry, children }: { readonly retry: () => void; readonly children: ReactNode }) {
+  return (
+    <Notice>
+      <p>{children}</p>
+      <button type="button" onClick={retry}>
+        Try again
+      </button>
+    </Notice>
+  );
+}
+
+/** Stands in for something that is not loaded yet. */
+export function Pending({ what, loaded }: { readonly what: string; readonly loaded: Loaded<unknown> }) {
+  if (!loaded.hasFailed) return <Notice waits>Loading {what} …</Notice>;
+  return <Failure retry={loaded.reload}>Could not load {what}.</Failure>;
 }

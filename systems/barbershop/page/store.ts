@@ -28,3 +28,12 @@ export class Store<Value> {
 export function useStore<Value>(store: Store<Value>): Value {
   return useSyncExternalStore(store.subscribe, () => store.value);
 }
+
+/** Returns the JSON value under a key of `localStorage`, or undefined if there is no valid one. */
+export function readStored<Value>(key: string): Value | undefined {
+  try {
+    return JSON.parse(localStorage.getItem(key) ?? 'null') ?? undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -10,7 +10,8 @@ export const timeOf = (at: Date): string => time.format(at);
 export const isSameDay = (one: Date, other: Date): boolean => one.toDateString() === other.toDateString();
 
 /** Formats a day as `today`, `yesterday` or `Monday, 3 March`. */
-export function dayOf(at: Date, now: Date): string {
+export function dayOf(at: Date): string {
+  const now = new Date();
   const yesterday = new Date(now);
   yesterday.setDate(now.getDate() - 1);
   if (isSameDay(at, now)) return relative.format(0, 'day');
@@ -19,5 +20,5 @@ export function dayOf(at: Date, now: Date): string {
 }
 
 /** Formats a time from today as the time of day, and any other as its day. */
-export const briefly = (at: Date, now: Date): string =>
-  isSameDay(at, now) ? time.format(at) : shortDay.format(at);
+export const briefly = (at: Date): string =>
+  isSameDay(at, new Date()) ? time.format(at) : shortDay.format(at);

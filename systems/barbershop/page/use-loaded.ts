@@ -7,8 +7,11 @@ export interface Loaded<Value> {
   readonly reload: () => void;
 }
 
-/** Returns the result of `load`, which must be a stable function. The old value stays during a reload. */
-export function useLoaded<Value>(load: () => Promise<Value>): Loaded<Value> {
+/**
+ * Returns the result of `load`, which must be a stable function, and reloads it every `refreshMs` if that is
+ * given. The old value stays during a reload.
+ */
+export function useLoaded<Value>(load: () => Promise<Value>, refreshMs?: number): Loaded<Value> {
   const [state, setState] = useState<Omit<Loaded<Value>, 'reload'>>({ value: undefined, hasFailed: false });
   // A slow response to an earlier `load` must not replace that of the current one.
   const current = useRef(load);
@@ -20,5 +23,10 @@ export function useLoaded<Value>(load: () => Promise<Value>): Loaded<Value> {
     );
   }, [load]);
   useEffect(reload, [reload]);
+  useEffect(() => {
+    if (refreshMs === undefined) return;
+    const timer = setInterval(reload, refreshMs);
+    return () => clearInterval(timer);
+  }, [reload, refreshMs]);
   return { ...state, reload };
 }

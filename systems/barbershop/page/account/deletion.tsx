@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from 'react';
+import { Problem } from '../form.tsx';
 import { limits } from '../limits.ts';
 import { deleteAccount } from '../session/account.ts';
 import { authen, gateway } from '../session/clients.ts';
@@ -9,15 +10,12 @@ import { useLoaded } from '../use-loaded.ts';
 
 /** Deletes the account now or after a grace period, during which it can be kept. */
 export function Deletion({ session }: { readonly session: Session }) {
-  const { value: deletions = [], reload } = useLoaded(authen.deletions);
-  const [first] = deletions;
   const [isAccepted, setAccepted] = useState(false);
-  const [problem, attempt] = useAttempt();
   // A saga takes effect shortly after its request is accepted.
-  useEffect(() => {
-    const timer = setInterval(reload, isAccepted ? limits.deletionPollMs : limits.appointmentsRefreshMs);
-    return () => clearInterval(timer);
-  }, [isAccepted, reload]);
+  const refreshMs = isAccepted ? limits.deletionPollMs : limits.appointmentsRefreshMs;
+  const deletions = useLoaded(authen.deletions, refreshMs).value ?? [];
+  const [first] = deletions;
+  const [problem, attempt] = useAttempt();
   const isPending = first !== undefined;
   // biome-ignore lint/correctness/useExhaustiveDependencies: a change shows that the request took effect.
   useEffect(() => setAccepted(false), [isPending]);
@@ -30,7 +28,7 @@ export function Deletion({ session }: { readonly session: Session }) {
     setAccepted(true);
   };
   const at = new Date(first?.erases_at ?? 0);
-  const when = `${dayOf(at, new Date())} at ${timeOf(at)}`;
+  const when = `${dayOf(at)} at ${timeOf(at)}`;
   return (
     <section>
       <h2>Delete account</h2>
@@ -45,11 +43,7 @@ export function Deletion({ session }: { readonly session: Session }) {
           Keep my account
         </button>
       )}
-      {problem !== '' && (
-        <p className="problem" role="alert">
-          {problem}
-        </p>
-      )}
+      {problem !== '' && <Problem>{problem}</Problem>}
       <Confirmation schedule={isPending || isAccepted ? undefined : schedule} />
     </section>
   );
@@ -70,9 +64,7 @@ function Confirmation({ schedule }: { readonly schedule: (() => Promise<void>) |
         {schedule && (
           <p>If you delete it in {limits.graceDays} days, you can change your mind until then.</p>
         )}
-        <p className="problem" role="alert">
-          {problem}
-        </p>
+        <Problem>{problem}</Problem>
         <div className="choices">
           <button type="button" onClick={close}>
             Keep it

@@ -1,9 +1,9 @@
-import { useCallback, useEffect } from 'react';
+import { useCallback } from 'react';
 import type { Appointment } from '../../contracts/booking.ts';
+import { Problem } from '../form.tsx';
 import { limits } from '../limits.ts';
 import { Link } from '../link.tsx';
-import { Notice } from '../notice.tsx';
-import { Pending } from '../pending.tsx';
+import { Notice, Pending } from '../notice.tsx';
 import { booking } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { dayOf, timeOf } from '../times.ts';
@@ -24,19 +24,15 @@ const labels: Readonly<Record<Appointment['state'], string>> = {
 
 type Action = 'confirm' | 'decline' | 'complete' | 'noShow' | 'cancel';
 type Actions = Partial<Record<Appointment['state'], Partial<Record<Action, string>>>>;
-const ofCustomer: Actions = { requested: { cancel: 'Cancel' }, confirmed: { cancel: 'Cancel' } };
-const ofBarber: Actions = {
+const customerActions: Actions = { requested: { cancel: 'Cancel' }, confirmed: { cancel: 'Cancel' } };
+const barberActions: Actions = {
   requested: { confirm: 'Confirm', decline: 'Decline' },
   confirmed: { complete: 'Complete', noShow: 'No-show', cancel: 'Cancel' },
 };
 
 export function Appointments({ session }: { readonly session: Session }) {
-  const loaded = useLoaded(booking.appointments);
+  const loaded = useLoaded(booking.appointments, limits.appointmentsRefreshMs);
   const { value, reload } = loaded;
-  useEffect(() => {
-    const timer = setInterval(reload, limits.appointmentsRefreshMs);
-    return () => clearInterval(timer);
-  }, [reload]);
   const isBarber = session.userType === 'employee';
   return (
     <div className="sheet">
@@ -76,28 +72,28 @@ function Row({ appointment, isBarber, changed }: RowProps) {
     <li data-state={state}>
       <div>
         <p className="name">
-          {dayOf(from, new Date())}, {timeOf(from)}–{timeOf(to)}
+          {dayOf(from)}, {timeOf(from)}–{timeOf(to)}
         </p>
         <p>
           {name ?? (isBarber ? 'A customer' : 'A barber')} · Price {price} ·{' '}
           <strong role="status">{labels[state]}</strong>
         </p>
-        <p className="problem" role="alert">
-          {problem}
-        </p>
+        <Problem>{problem}</Problem>
       </div>
       <div className="buttons">
-        {Object.entries((isBarber ? ofBarber : ofCustomer)[state] ?? {}).map(([action, label]) => (
-          <button
-            key={action}
-            type="button"
-            className={action === 'confirm' ? 'main' : undefined}
-            // The second click of a double click would hit whichever button has taken this one's place.
-            onClick={({ detail }) => detail < 2 && act(action as Action)}
-          >
-            {label}
-          </button>
-        ))}
+        {Object.entries((isBarber ? barberActions : customerActions)[state] ?? {}).map(
+          ([action, label]) => (
+            <button
+              key={action}
+              type="button"
+              className={action === 'confirm' ? 'main' : undefined}
+              // The second click of a double click would hit whichever button has taken this one's place.
+              onClick={({ detail }) => detail < 2 && act(action as Action)}
+            >
+              {label}
+            </button>
+          ),
+        )}
       </div>
     </li>
   );

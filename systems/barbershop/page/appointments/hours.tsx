@@ -2,7 +2,7 @@ import { InvalidInput } from 'holdfast/client';
 import { useCallback } from 'react';
 import { go } from '../address.ts';
 import { Field, Form, Submit } from '../form.tsx';
-import { Pending } from '../pending.tsx';
+import { Pending } from '../notice.tsx';
 import { booking } from '../session/clients.ts';
 import { Title } from '../title.tsx';
 import { useLoaded } from '../use-loaded.ts';

@@ -1,8 +1,7 @@
 import { useCallback, useState } from 'react';
 import { go } from '../address.ts';
-import { Field } from '../form.tsx';
-import { Notice } from '../notice.tsx';
-import { Pending } from '../pending.tsx';
+import { Field, Problem } from '../form.tsx';
+import { Notice, Pending } from '../notice.tsx';
 import { booking } from '../session/clients.ts';
 import { dayOf, timeOf } from '../times.ts';
 import { Title } from '../title.tsx';
@@ -78,12 +77,10 @@ function Slots({ barberId, date }: { readonly barberId: number; readonly date: s
           </button>
         ))}
       </fieldset>
-      <p className="problem" role="alert">
-        {problem}
-      </p>
+      <Problem>{problem}</Problem>
       {at !== undefined && (
         <button type="button" className="main" onClick={() => attempt(book)}>
-          Book {dayOf(at, new Date())}, {timeOf(at)}
+          Book {dayOf(at)}, {timeOf(at)}
         </button>
       )}
     </>

@@ -1,13 +1,13 @@
 import { useState } from 'react';
+import type { Barber } from '../../contracts/authen.ts';
 import { go } from '../address.ts';
 import { chatWith } from '../chats/chats.ts';
 import { authen } from '../session/clients.ts';
-import { problemOf } from '../session/problems.ts';
 import type { Session } from '../session/session.ts';
 import { Title } from '../title.tsx';
+import { useAttempt } from '../use-attempt.ts';
 import { useLoaded } from '../use-loaded.ts';
-import { type Barber, listBarbers } from './barber.ts';
-import { BarberList } from './board.tsx';
+import { BarberList, listBarbers } from './board.tsx';
 
 /** Lists the barbers, to chat with or to rate. */
 export function Barbers({ session }: { readonly session: Session }) {
@@ -39,20 +39,14 @@ interface BarberActionsProps {
 
 function BarberActions({ barber, canChat, rated }: BarberActionsProps) {
   const [isRating, setRating] = useState(false);
-  const [told, setTold] = useState('');
-  const attempt = async (work: () => Promise<void>): Promise<void> => {
-    setTold('');
-    try {
-      await work();
-    } catch (error) {
-      setTold(problemOf(error));
-    }
-  };
+  const [thanks, setThanks] = useState('');
+  const [problem, attempt] = useAttempt();
   const rate = (stars: number): Promise<void> =>
     attempt(async () => {
+      setThanks('');
       await authen.rate({ user_id: `${barber.id}`, new_rating: `${stars}` });
       setRating(false);
-      setTold(`Thank you. You gave ${barber.first_name} ${stars} of 5 stars.`);
+      setThanks(`Thank you. You gave ${barber.first_name} ${stars} of 5 stars.`);
       rated();
     });
   const name = <span className="aside"> {barber.first_name}</span>;
@@ -86,7 +80,7 @@ function BarberActions({ barber, canChat, rated }: BarberActionsProps) {
           ))}
         </fieldset>
       )}
-      <p role="status">{told}</p>
+      <p role="status">{problem || thanks}</p>
     </div>
   );
 }

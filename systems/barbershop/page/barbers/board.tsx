@@ -1,8 +1,15 @@
 import type { ReactNode } from 'react';
-import { Notice } from '../notice.tsx';
+import type { Barber } from '../../contracts/authen.ts';
+import { Failure, Notice } from '../notice.tsx';
+import { guest } from '../session/clients.ts';
 import { type Loaded, useLoaded } from '../use-loaded.ts';
-import { type Barber, listBarbers } from './barber.ts';
 import { Stars } from './stars.tsx';
+
+/** Lists the barbers, best rated first. It needs no sign-in. */
+export async function listBarbers(): Promise<readonly Barber[]> {
+  const barbers = await guest.barbers({});
+  return barbers.toSorted((one, other) => Number(other.rating) - Number(one.rating));
+}
 
 /** Lists the barbers with their ratings. */
 export function Board() {
@@ -23,14 +30,7 @@ interface BarberListProps {
 export function BarberList({ barbers: { value, hasFailed, reload }, actions }: BarberListProps) {
   if (value === undefined) {
     if (!hasFailed) return <Notice waits>Looking who is in …</Notice>;
-    return (
-      <Notice>
-        <p>The list of barbers cannot be loaded right now.</p>
-        <button type="button" onClick={reload}>
-          Try again
-        </button>
-      </Notice>
-    );
+    return <Failure retry={reload}>The list of barbers cannot be loaded right now.</Failure>;
   }
   if (value.length === 0) return <Notice>No barber has signed up yet.</Notice>;
   return (

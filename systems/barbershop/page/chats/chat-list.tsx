@@ -23,25 +23,30 @@ export function ChatList({ chats, open, session }: ChatListProps) {
       <Notice>No customer has written yet. New chats appear here.</Notice>
     );
   }
-  const now = new Date();
   return (
     <ul>
       {chats.map((chat) => (
         <li key={chat.id}>
           <Link to={`/chats/${chat.identifier}`} aria-current={chat === open || undefined}>
             <span className="name">{nameOf(chat)}</span>
-            {chat.last && <time dateTime={chat.last.at}>{briefly(new Date(chat.last.at), now)}</time>}
+            {chat.last && <time dateTime={chat.last.at}>{briefly(new Date(chat.last.at))}</time>}
             <span className="last">{previewOf(chat, session)}</span>
-            {chat.unread > 0 && chat !== open && (
-              <span className="count">
-                {chat.unread}
-                <span className="aside"> unread</span>
-              </span>
-            )}
+            {chat !== open && <Unread count={chat.unread} />}
           </Link>
         </li>
       ))}
     </ul>
+  );
+}
+
+/** A badge with the number of unread messages. A count above `max` is shown as, for example, `99+`. */
+export function Unread({ count, max = count }: { readonly count: number; readonly max?: number }) {
+  if (count === 0) return null;
+  return (
+    <span className="count">
+      {count > max ? `${max}+` : count}
+      <span className="aside"> unread</span>
+    </span>
   );
 }
 

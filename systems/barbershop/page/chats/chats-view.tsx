@@ -1,10 +1,10 @@
 import { Link } from '../link.tsx';
-import { Notice } from '../notice.tsx';
+import { Failure, Notice } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
 import { useStore } from '../store.ts';
 import { Title } from '../title.tsx';
 import { ChatList } from './chat-list.tsx';
-import { areChatsAway, chats, refreshChats } from './chats.ts';
+import { chats, hasRefreshFailed, refreshChats } from './chats.ts';
 import { ConversationView } from './conversation-view.tsx';
 
 interface ChatsViewProps {
@@ -16,25 +16,20 @@ interface ChatsViewProps {
 /** Shows the chat list beside the open chat. A phone shows only one of the two. */
 export function ChatsView({ session, identifier }: ChatsViewProps) {
   const known = useStore(chats);
-  const isAway = useStore(areChatsAway);
+  const hasFailed = useStore(hasRefreshFailed);
   const open = known?.find((chat) => chat.identifier === identifier);
   return (
     <div className="chats" data-open={identifier !== undefined || undefined}>
       <section className="list" aria-label="Chats">
         {identifier === undefined ? <Title>Chats</Title> : <h2>Chats</h2>}
         {known !== undefined && <ChatList {...{ chats: known, open, session }} />}
-        {known === undefined && !isAway && <Notice waits>Looking for your chats …</Notice>}
-        {isAway && (
-          <Notice>
-            <p>
-              {known === undefined
-                ? 'Your chats cannot be loaded right now.'
-                : 'This list may be out of date: the barbershop does not respond.'}
-            </p>
-            <button type="button" onClick={refreshChats}>
-              Try again
-            </button>
-          </Notice>
+        {known === undefined && !hasFailed && <Notice waits>Looking for your chats …</Notice>}
+        {hasFailed && (
+          <Failure retry={refreshChats}>
+            {known === undefined
+              ? 'Your chats cannot be loaded right now.'
+              : 'This list may be out of date: the barbershop does not respond.'}
+          </Failure>
         )}
       </section>
       {open !== undefined && <ConversationView key={open.id} chat={open} session={session} />}

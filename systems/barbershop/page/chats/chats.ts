@@ -6,10 +6,10 @@ import { outbox, unsentIn } from './outbox.ts';
 import type { Chat, Message } from './wire.ts';
 
 /** The signed-in user's chats, most recent first. Undefined until they are loaded. */
-export const chats: Store<readonly Chat[] | undefined> = new Store<readonly Chat[] | undefined>(undefined);
+export const chats = new Store<readonly Chat[] | undefined>(undefined);
 
-/** Whether the last attempt to load them failed. */
-export const areChatsAway: Store<boolean> = new Store(false);
+/** Whether the last attempt to load the chats failed. */
+export const hasRefreshFailed: Store<boolean> = new Store(false);
 
 export async function refreshChats(): Promise<void> {
   const userId = session.value?.userId;
@@ -17,11 +17,11 @@ export async function refreshChats(): Promise<void> {
     const found = await chatApi.overview({});
     if (session.value?.userId !== userId) return;
     chats.set(found);
-    areChatsAway.set(false);
+    hasRefreshFailed.set(false);
     for (const { id, last } of found) entered.get(id)?.conversation.expects(last?.seq ?? 0);
     for (const chat of found) if (unsentIn(chat.id).length > 0) leave(enter(chat));
   } catch {
-    areChatsAway.set(true);
+    hasRefreshFailed.set(true);
   }
 }
 
@@ -74,5 +74,5 @@ session.subscribe(() => {
   for (const { conversation } of entered.values()) conversation.close();
   entered.clear();
   chats.set(undefined);
-  areChatsAway.set(false);
+  hasRefreshFailed.set(false);
 });

@@ -33,7 +33,7 @@ export function Composer({ conversation, name }: ComposerProps) {
         onKeyDown={onKeyDown}
         onChange={({ target }) => {
           setText(target.value);
-          conversation.types();
+          conversation.notifyTyping();
         }}
       />
       <button type="submit" className="main">

@@ -1,24 +1,17 @@
 import { useEffect, useState } from 'react';
 import { Link } from '../link.tsx';
 import { Pole } from '../pole.tsx';
-import type { Session } from '../session/session.ts';
 import { useStore } from '../store.ts';
 import { Title } from '../title.tsx';
 import { nameOf } from './chat-list.tsx';
 import { enter, leave } from './chats.ts';
 import { Composer } from './composer.tsx';
 import type { Conversation, Talk } from './conversation.ts';
-import { Messages } from './messages.tsx';
-import type { Chat } from './wire.ts';
+import { Messages, type MessagesProps } from './messages.tsx';
 
-interface ConversationViewProps {
-  readonly chat: Chat;
-  readonly session: Session;
-}
-
-export function ConversationView({ chat, session }: ConversationViewProps) {
+export function ConversationView({ chat, session }: Omit<MessagesProps, 'conversation'>) {
   const [conversation, setConversation] = useState<Conversation>();
-  // biome-ignore lint/correctness/useExhaustiveDependencies: what the list says of a chat changes often.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: only the id identifies a chat.
   useEffect(() => {
     const entered = enter(chat);
     setConversation(entered);
@@ -31,11 +24,7 @@ export function ConversationView({ chat, session }: ConversationViewProps) {
   );
 }
 
-function Open({
-  chat,
-  session,
-  conversation,
-}: ConversationViewProps & { readonly conversation: Conversation }) {
+function Open({ chat, session, conversation }: MessagesProps) {
   const talk = useStore(conversation.talk);
   const name = nameOf(chat);
   return (
@@ -49,7 +38,7 @@ function Open({
           {talk.isTyping ? 'is typing …' : talk.isThere ? 'is here' : ''}
         </p>
       </header>
-      <Messages {...{ chat, session, conversation, talk }} />
+      <Messages {...{ chat, session, conversation }} />
       <Condition talk={talk} />
       {talk.state !== 'ended' && <Composer conversation={conversation} name={name} />}
     </>

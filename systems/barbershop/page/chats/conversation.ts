@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 import { chatApi } from '../session/clients.ts';
 import { session } from '../session/session.ts';
 import { Store } from '../store.ts';
-import { Line } from './line.ts';
+import { Connection } from './connection.ts';
 import { addWaiting, markRefused, removeWaiting, unsentIn, type Waiting } from './outbox.ts';
 import { type Chat, type Frame, type Message, messageIn, shortName } from './wire.ts';
 
@@ -18,7 +18,7 @@ export interface Talk {
   readonly readSeq: number;
 }
 
-const beginning: Talk = {
+const initial: Talk = {
   messages: [],
   hasOlder: false,
   state: 'loading',
@@ -29,25 +29,26 @@ const beginning: Talk = {
 
 /** The state of one chat: its history, live messages and unsent messages. */
 export class Conversation {
-  readonly talk: Store<Talk> = new Store(beginning);
+  readonly talk: Store<Talk> = new Store(initial);
   readonly #chat: Chat;
   readonly #userId = session.value?.userId;
   /** The members' names as they appear in messages. */
-  readonly #names: readonly string[];
-  #line: Line | undefined;
+  readonly #names: string[];
+  #connection: Connection | undefined;
   #isLoadingOlder = false;
   #isClosed = false;
   #typedAtMs = 0;
   readonly #timers: {
-    [Name in 'load' | 'lost' | 'typing' | 'receipt' | 'news']?: ReturnType<typeof setTimeout> | undefined;
+    [Name in 'load' | 'lost' | 'typing' | 'receipt' | 'delivery']?:
+      | ReturnType<typeof setTimeout>
+      | undefined;
   } = {};
 
   constructor(chat: Chat) {
     this.#chat = chat;
     const { firstName = '', lastName = '' } = session.value ?? {};
     this.#names = [shortName(firstName, lastName)];
-    if (chat.with !== null)
-      this.#names = [...this.#names, shortName(chat.with.first_name, chat.with.last_name)];
+    if (chat.with !== null) this.#names.push(shortName(chat.with.first_name, chat.with.last_name));
     void this.load();
   }
 
@@ -65,12 +66,12 @@ export class Conversation {
       this.#timers.load = setTimeout(() => void this.load(), limits.reconnectMsMax);
       return;
     }
-    this.#line = new Line({
+    this.#connection = new Connection({
       chatId: this.#chat.id,
       identifier: this.#chat.identifier,
       lastSeq: () => this.#lastSeq,
       opened: () => this.#opened(),
-      heard: (frame) => this.#heard(frame),
+      received: (frame) => this.#onFrame(frame),
       lost: () => this.#lost(),
       ended: () => this.#change({ state: 'ended' }),
     });
@@ -101,31 +102,31 @@ export class Conversation {
   }
 
   /** Called when the local user types. */
-  types(): void {
+  notifyTyping(): void {
     const nowMs = Date.now();
     if (nowMs - this.#typedAtMs < limits.typingEveryMs) return;
     this.#typedAtMs = nowMs;
-    this.#line?.send({ type: 'typing' });
+    this.#connection?.send({ type: 'typing' });
   }
 
   /** Marks all loaded messages as read. */
-  reads(): void {
-    if (this.#lastSeq > 0) this.#line?.send({ type: 'read', seq: this.#lastSeq });
+  markRead(): void {
+    if (this.#lastSeq > 0) this.#connection?.send({ type: 'read', seq: this.#lastSeq });
   }
 
   /** Notes that messages up to `seq` exist. A connection that does not deliver them is dead. */
   expects(seq: number): void {
     const known = this.#lastSeq;
-    if (seq <= known || this.#timers.news !== undefined) return;
-    this.#timers.news = setTimeout(() => {
-      this.#timers.news = undefined;
-      if (this.#lastSeq === known && this.#line?.isOpen) this.#line.drop();
+    if (seq <= known || this.#timers.delivery !== undefined) return;
+    this.#timers.delivery = setTimeout(() => {
+      this.#timers.delivery = undefined;
+      if (this.#lastSeq === known && this.#connection?.isOpen) this.#connection.drop();
     }, limits.receiptMs);
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#line?.close();
+    this.#connection?.close();
     for (const timer of Object.values(this.#timers)) clearTimeout(timer);
   }
 
@@ -163,17 +164,17 @@ export class Conversation {
 
   #send({ id, text }: Waiting): void {
     this.#typedAtMs = 0;
-    if (this.#line?.isOpen !== true) return;
-    this.#line.send({ type: 'chat_message', message: text, id });
+    if (this.#connection?.isOpen !== true) return;
+    this.#connection.send({ type: 'chat_message', message: text, id });
     clearTimeout(this.#timers.receipt);
     this.#timers.receipt = setTimeout(() => {
-      if (unsentIn(this.#chat.id).some((waiting) => waiting.id === id)) this.#line?.drop();
+      if (unsentIn(this.#chat.id).some((waiting) => waiting.id === id)) this.#connection?.drop();
     }, limits.receiptMs);
   }
 
-  #heard(frame: Frame): void {
+  #onFrame(frame: Frame): void {
     const isOther = 'user_id' in frame && frame.user_id !== this.#userId;
-    if (frame.type === 'chat_message' && frame.seq !== undefined) this.#received(frame);
+    if (frame.type === 'chat_message' && frame.seq !== undefined) this.#onMessage(frame);
     else if (frame.type === 'error' && frame.id !== undefined) markRefused(frame.id, frame.detail);
     else if (frame.type === 'presence') {
       this.#change({ isThere: frame.user_ids.some((id) => id !== this.#userId) });
@@ -186,7 +187,7 @@ export class Conversation {
     }
   }
 
-  #received(frame: Frame & { type: 'chat_message' }): void {
+  #onMessage(frame: Frame & { type: 'chat_message' }): void {
     const message = messageIn(frame, this.#names);
     if (message.seq <= this.#lastSeq) return;
     const isOther = message.user_id !== this.#userId;

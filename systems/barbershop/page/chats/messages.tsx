@@ -1,6 +1,6 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'react';
 import { limits } from '../limits.ts';
-import { Notice } from '../notice.tsx';
+import { Failure, Notice } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
 import { useStore } from '../store.ts';
 import { dayOf, timeOf } from '../times.ts';
@@ -10,18 +10,18 @@ import { type Group, groupsOf } from './groups.ts';
 import { outbox, removeWaiting, type Waiting } from './outbox.ts';
 import type { Chat } from './wire.ts';
 
-interface MessagesProps {
+export interface MessagesProps {
   readonly chat: Chat;
   readonly session: Session;
   readonly conversation: Conversation;
-  readonly talk: Talk;
 }
 
-export function Messages({ chat, session, conversation, talk }: MessagesProps) {
+export function Messages({ chat, session, conversation }: MessagesProps) {
+  const talk = useStore(conversation.talk);
   const waiting = useStore(outbox).filter(({ chatId }) => chatId === chat.id);
   const { box, isAtEnd, onScroll } = useScroll(talk, waiting.length, () => void conversation.loadOlder());
   useReading(chat.id, conversation, talk, isAtEnd);
-  const isSilent = !['loading', 'failed'].includes(talk.state) && talk.messages.length === 0;
+  const isEmpty = !['loading', 'failed'].includes(talk.state) && talk.messages.length === 0;
   const last = talk.messages.at(-1);
   const isRead = last?.user_id === session.userId && talk.readSeq >= last.seq;
   return (
@@ -30,36 +30,30 @@ export function Messages({ chat, session, conversation, talk }: MessagesProps) {
       aria-label="Messages"
       ref={box}
       onScroll={onScroll}
-      // biome-ignore lint/a11y/noNoninteractiveTabindex: who has no mouse scrolls it by its keys.
+      // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users need to scroll it.
       tabIndex={0}
     >
       {talk.state === 'loading' && <Notice waits>Fetching what was said …</Notice>}
       {talk.state === 'failed' && (
-        <Notice>
-          <p>The messages cannot be loaded right now.</p>
-          <button type="button" onClick={() => conversation.load()}>
-            Try again
-          </button>
-        </Notice>
+        <Failure retry={() => conversation.load()}>The messages cannot be loaded right now.</Failure>
       )}
-      {isSilent && waiting.length === 0 && <Notice>Nothing said yet. Say hello.</Notice>}
+      {isEmpty && waiting.length === 0 && <Notice>Nothing said yet. Say hello.</Notice>}
       {groupsOf(talk.messages).map((group) => (
-        <GroupView key={group.messages[0]?.seq} group={group} isOwn={group.userId === session.userId} />
+        <GroupView key={group.messages[0]?.seq} {...group} isOwn={group.userId === session.userId} />
       ))}
       {waiting.map((each) => (
-        <WaitingView key={each.id} waiting={each} sendAgain={() => conversation.sayAgain(each)} />
+        <WaitingView key={each.id} {...each} sendAgain={() => conversation.sayAgain(each)} />
       ))}
       {isRead && waiting.length === 0 && <p className="read">Read</p>}
-      <News talk={talk} userId={session.userId} />
+      <Announcements talk={talk} userId={session.userId} />
     </section>
   );
 }
 
-function GroupView({ group, isOwn }: { readonly group: Group; readonly isOwn: boolean }) {
-  const { at, author, beginsDay, messages } = group;
+function GroupView({ at, author, beginsDay, messages, isOwn }: Group & { readonly isOwn: boolean }) {
   return (
     <>
-      {beginsDay && <h2 className="day">{dayOf(at, new Date())}</h2>}
+      {beginsDay && <h2 className="day">{dayOf(at)}</h2>}
       <div className="group" data-own={isOwn || undefined}>
         <p className="by">
           <span className={isOwn ? 'aside' : undefined}>{isOwn ? 'You' : author}</span>{' '}
@@ -75,14 +69,7 @@ function GroupView({ group, isOwn }: { readonly group: Group; readonly isOwn: bo
   );
 }
 
-function WaitingView({
-  waiting,
-  sendAgain,
-}: {
-  readonly waiting: Waiting;
-  readonly sendAgain: () => void;
-}) {
-  const { id, text, problem } = waiting;
+function WaitingView({ id, text, problem, sendAgain }: Waiting & { readonly sendAgain: () => void }) {
   return (
     <div className="group waiting" data-own>
       <p className="message">{text}</p>
@@ -104,17 +91,23 @@ function WaitingView({
 }
 
 /** Announces new messages from others to screen readers, but not the history. */
-function News({ talk: { messages, state }, userId }: { readonly talk: Talk; readonly userId: number }) {
+function Announcements({
+  talk: { messages, state },
+  userId,
+}: {
+  readonly talk: Talk;
+  readonly userId: number;
+}) {
   const [from, setFrom] = useState<number>();
   const last = messages.at(-1);
   useEffect(() => {
     if (state !== 'loading') setFrom((known) => known ?? last?.seq ?? 0);
   }, [state, last]);
-  const news =
+  const unannounced =
     from === undefined ? [] : messages.filter(({ seq, user_id }) => seq > from && user_id !== userId);
   return (
     <div className="aside" role="log" aria-label="New messages">
-      {news.slice(-3).map(({ seq, author, text }) => (
+      {unannounced.slice(-3).map(({ seq, author, text }) => (
         <p key={seq}>
           {author}: {text}
         </p>
@@ -130,7 +123,7 @@ function useScroll(talk: Talk, waitingCount: number, loadOlder: () => void) {
   const [isAtEnd, setAtEnd] = useState(true);
   const firstSeq = talk.messages[0]?.seq;
   const seenFirst = useRef(firstSeq);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: what is new changes how high the box is.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: new messages change the height of the content.
   useLayoutEffect(() => {
     const element = box.current;
     if (element === null) return;
@@ -172,7 +165,7 @@ function useReading(
     if (last === undefined || state !== 'open' || !isAtEnd) return;
     const read = (): void => {
       if (document.visibilityState !== 'visible') return;
-      conversation.reads();
+      conversation.markRead();
       hasSeen(chatId, last);
     };
     read();

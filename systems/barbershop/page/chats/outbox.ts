@@ -1,5 +1,5 @@
 import { session } from '../session/session.ts';
-import { Store } from '../store.ts';
+import { readStored, Store } from '../store.ts';
 
 /**
  * An unacknowledged message. It is stored where a reload and other tabs find it. Its id makes it safe to send
@@ -13,27 +13,20 @@ export interface Waiting {
   readonly problem?: string | undefined;
 }
 
-const keyOf = (userId: number | undefined): string => `barbershop.outbox.${userId}`;
-
-function read(): readonly Waiting[] {
-  try {
-    return JSON.parse(localStorage.getItem(keyOf(session.value?.userId)) ?? '[]');
-  } catch {
-    return [];
-  }
-}
+const storageKey = (): string => `barbershop.outbox.${session.value?.userId}`;
+const read = (): readonly Waiting[] => readStored(storageKey()) ?? [];
 
 export const outbox: Store<readonly Waiting[]> = new Store(read());
 
 session.subscribe(() => outbox.set(read()));
 addEventListener('storage', ({ key }) => {
-  if (key === keyOf(session.value?.userId)) outbox.set(read());
+  if (key === storageKey()) outbox.set(read());
 });
 
 /** Updates the stored list, rereading it first because other tabs may have changed it. */
 function change(next: (waiting: readonly Waiting[]) => readonly Waiting[]): void {
   const waiting = next(read());
-  localStorage.setItem(keyOf(session.value?.userId), JSON.stringify(waiting));
+  localStorage.setItem(storageKey(), JSON.stringify(waiting));
   outbox.set(waiting);
 }
 
@@ -57,6 +50,6 @@ export const unsentIn = (chatId: number): readonly Waiting[] =>
 
 /** Clears the stored messages at sign-out. */
 export function forgetMessages(): void {
-  localStorage.removeItem(keyOf(session.value?.userId));
+  localStorage.removeItem(storageKey());
   outbox.set([]);
 }

@@ -24,7 +24,7 @@ export const labels: Readonly<Record<keyof Figures, string>> = {
   median_response_s: 'Median response',
 };
 
-export const figureNames = Object.keys(labels) as (keyof Figures)[];
+export const metricNames = Object.keys(labels) as (keyof Figures)[];
 
 export function shown(metrics: Figures, name: keyof Figures): string {
   const value = metrics[name];

@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import type { BarberRow, Figures } from '../../contracts/analytics.ts';
-import { figureNames, labels, shown } from './columns.ts';
+import { labels, metricNames, shown } from './columns.ts';
 
 type Column = keyof Figures | 'name' | 'rating';
 const titles: Readonly<Record<Column, string>> = { name: 'Barber', rating: 'Rating', ...labels };
@@ -16,11 +16,12 @@ interface ComparisonProps {
 
 /** All barbers side by side. A column's title sorts by it, and again the other way. */
 export function Comparison({ barbers, charted, toggle }: ComparisonProps) {
-  const [order, setOrder] = useState<{ by: Column; isDescending: boolean }>({
-    by: 'revenue',
-    isDescending: true,
-  });
-  const { by, isDescending } = order;
+  const [by, setBy] = useState<Column>('revenue');
+  const [isDescending, setDescending] = useState(true);
+  const sortBy = (column: Column): void => {
+    setBy(column);
+    setDescending(column === by ? !isDescending : column !== 'name');
+  };
   const sorted = barbers.toSorted((one, other) => {
     const sign = isDescending ? -1 : 1;
     if (by === 'name') return sign * nameOf(one).localeCompare(nameOf(other));
@@ -38,15 +39,7 @@ export function Comparison({ barbers, charted, toggle }: ComparisonProps) {
           <tr>
             {(Object.keys(titles) as Column[]).map((column) => (
               <th key={column} scope="col" aria-sort={column === by ? direction : undefined}>
-                <button
-                  type="button"
-                  onClick={() =>
-                    setOrder({
-                      by: column,
-                      isDescending: column === by ? !isDescending : column !== 'name',
-                    })
-                  }
-                >
+                <button type="button" onClick={() => sortBy(column)}>
                   {titles[column]}
                 </button>
               </th>
@@ -70,7 +63,7 @@ export function Comparison({ barbers, charted, toggle }: ComparisonProps) {
                   </label>
                 </th>
                 <td>{barber.rating}</td>
-                {figureNames.map((name) => (
+                {metricNames.map((name) => (
                   <td key={name}>{shown(barber, name)}</td>
                 ))}
               </tr>

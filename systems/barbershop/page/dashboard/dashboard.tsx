@@ -1,8 +1,8 @@
-import { useCallback, useEffect, useState } from 'react';
+import { useCallback, useState } from 'react';
 import type { BarberReport, BarbersReport } from '../../contracts/analytics.ts';
+import { Problem } from '../form.tsx';
 import { limits } from '../limits.ts';
-import { Notice } from '../notice.tsx';
-import { Pending } from '../pending.tsx';
+import { Notice, Pending } from '../notice.tsx';
 import { analytics } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { dayOf, timeOf } from '../times.ts';
@@ -10,7 +10,7 @@ import { Title } from '../title.tsx';
 import { useAttempt } from '../use-attempt.ts';
 import { type Loaded, useLoaded } from '../use-loaded.ts';
 import { Charts, type Series } from './chart.tsx';
-import { figureNames, labels, shown } from './columns.ts';
+import { labels, metricNames, shown } from './columns.ts';
 import { Comparison, nameOf } from './comparison.tsx';
 
 interface Range {
@@ -49,9 +49,7 @@ export function Dashboard({ session }: { readonly session: Session }) {
           Download CSV
         </button>
       </div>
-      <p className="problem" role="alert">
-        {isValid ? problem : 'Choose two dates, the earlier one first.'}
-      </p>
+      <Problem>{isValid ? problem : 'Choose two dates, the earlier one first.'}</Problem>
       {isValid &&
         (isAdmin ? <AllBarbers range={range} /> : <OneBarber id={session.userId} range={range} />)}
     </div>
@@ -60,21 +58,18 @@ export function Dashboard({ session }: { readonly session: Session }) {
 
 function AllBarbers({ range }: { readonly range: Range }) {
   const [chosen, setChosen] = useState<readonly (number | undefined)[]>();
-  const loaded = useRefreshed(
-    useCallback(async () => {
-      const report = (await analytics.barbers(range)) as BarbersReport;
-      const ids = report.barbers.toSorted((a, b) => b.revenue - a.revenue).map((each) => each.employee_id);
-      const slots = chosen ?? Array.from({ length: limits.chartedBarbersMax }, (_, slot) => ids[slot]);
-      const charted = slots.map((id) => ids.find((each) => each === id));
-      const reports = await Promise.all(
-        charted.map((id) => (id === undefined ? null : reportOf(id, range))),
-      );
-      const series = reports.flatMap((each, slot): Series[] =>
-        each === null ? [] : [{ report: each, slot }],
-      );
-      return { ...report, range, charted, series };
-    }, [range, chosen]),
-  );
+  const load = useCallback(async () => {
+    const report = (await analytics.barbers(range)) as BarbersReport;
+    const ids = report.barbers.toSorted((a, b) => b.revenue - a.revenue).map((each) => each.employee_id);
+    const slots = chosen ?? Array.from({ length: limits.chartedBarbersMax }, (_, slot) => ids[slot]);
+    const charted = slots.map((id) => ids.find((each) => each === id));
+    const reports = await Promise.all(charted.map((id) => (id === undefined ? null : reportOf(id, range))));
+    const series = reports.flatMap((each, slot): Series[] =>
+      each === null ? [] : [{ report: each, slot }],
+    );
+    return { ...report, range, charted, series };
+  }, [range, chosen]);
+  const loaded = useLoaded(load, limits.dashboardRefreshMs);
   if (loaded.value === undefined) return <Pending what="the statistics" loaded={loaded} />;
   const { barbers, series } = loaded.value;
   const charted = (chosen ?? loaded.value.charted).map((id) =>
@@ -110,12 +105,11 @@ function AllBarbers({ range }: { readonly range: Range }) {
 }
 
 function OneBarber({ id, range }: { readonly id: number; readonly range: Range }) {
-  const loaded = useRefreshed(
-    useCallback(async () => {
-      const report = await reportOf(id, range);
-      return { as_of: report?.as_of ?? null, report, range };
-    }, [id, range]),
-  );
+  const load = useCallback(async () => {
+    const report = await reportOf(id, range);
+    return { as_of: report?.as_of ?? null, report, range };
+  }, [id, range]);
+  const loaded = useLoaded(load, limits.dashboardRefreshMs);
   if (loaded.value === undefined) return <Pending what="your statistics" loaded={loaded} />;
   const { report } = loaded.value;
   if (report === null) return <Notice>Your statistics will be here in a moment.</Notice>;
@@ -123,7 +117,7 @@ function OneBarber({ id, range }: { readonly id: number; readonly range: Range }
     <>
       <AsOf loaded={loaded} />
       <dl className="totals">
-        {figureNames.map((name) => (
+        {metricNames.map((name) => (
           <div key={name}>
             <dt>{labels[name]}</dt>
             <dd>{shown(report, name)}</dd>
@@ -137,12 +131,10 @@ function OneBarber({ id, range }: { readonly id: number; readonly range: Range }
 
 function AsOf({ loaded }: { readonly loaded: Loaded<Pick<BarbersReport, 'as_of'>> }) {
   const at = loaded.value?.as_of == null ? undefined : new Date(loaded.value.as_of);
+  const updated = at ? `Updated: ${dayOf(at)}, ${timeOf(at)}.` : 'Earlier data is still being loaded.';
   return (
     <p className="lead">
-      {at === undefined
-        ? 'Earlier data is still being loaded.'
-        : `Updated: ${dayOf(at, new Date())}, ${timeOf(at)}.`}{' '}
-      Days are in UTC.{' '}
+      {updated} Days are in UTC.{' '}
       <span className="problem" role="alert">
         {loaded.hasFailed && 'These statistics could not be refreshed, and may be for other dates.'}
       </span>
@@ -154,15 +146,6 @@ function AsOf({ loaded }: { readonly loaded: Loaded<Pick<BarbersReport, 'as_of'>
 async function reportOf(id: number, range: Range): Promise<BarberReport | null> {
   const found = await analytics.barber.result({ ...range, id: `${id}` });
   return found.ok ? (found.value as BarberReport) : null;
-}
-
-function useRefreshed<Value>(load: () => Promise<Value>): Loaded<Value> {
-  const loaded = useLoaded(load);
-  useEffect(() => {
-    const timer = setInterval(loaded.reload, limits.dashboardRefreshMs);
-    return () => clearInterval(timer);
-  }, [loaded.reload]);
-  return loaded;
 }
 
 /** A link cannot send the token, so the file is fetched first. */

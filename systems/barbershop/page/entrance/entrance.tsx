@@ -4,7 +4,7 @@ import { Field, Form, Submit } from '../form.tsx';
 import { Link } from '../link.tsx';
 import { Pole } from '../pole.tsx';
 import { type Registration, signIn, signUp } from '../session/account.ts';
-import { farewell } from '../session/session.ts';
+import { signOutReason } from '../session/session.ts';
 import { useStore } from '../store.ts';
 import { Title } from '../title.tsx';
 
@@ -28,7 +28,7 @@ export function Entrance() {
 }
 
 function SignIn() {
-  const why = useStore(farewell);
+  const why = useStore(signOutReason);
   return (
     <Form send={({ username = '', password = '' }) => signIn(username, password)}>
       <Title>Come in</Title>

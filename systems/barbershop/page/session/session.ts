@@ -1,4 +1,4 @@
-import { Store } from '../store.ts';
+import { readStored, Store } from '../store.ts';
 
 /**
  * The signed-in user. The session is stored where all tabs and a reload find it: a token lasts only minutes,
@@ -7,7 +7,7 @@ import { Store } from '../store.ts';
 export interface Session {
   readonly userId: number;
   readonly token: string;
-  /** When the token ends by the clock of this machine, which may be hours away from that of the issuer. */
+  /** When the token expires by this machine's clock, which may differ from the issuer's by hours. */
   readonly endsAtMs: number;
   readonly username: string;
   readonly firstName: string;
@@ -17,18 +17,12 @@ export interface Session {
 
 const key = 'barbershop.session';
 
-function read(): Session | undefined {
-  try {
-    return JSON.parse(localStorage.getItem(key) ?? 'null') ?? undefined;
-  } catch {
-    return undefined;
-  }
-}
+const read = (): Session | undefined => readStored(key);
 
 export const session: Store<Session | undefined> = new Store(read());
 
 /** Why the user has to sign in again, unless they signed out themselves. */
-export const farewell: Store<string | undefined> = new Store<string | undefined>(undefined);
+export const signOutReason = new Store<string | undefined>(undefined);
 
 addEventListener('storage', ({ key: changed }) => {
   if (changed === key || changed === null) session.set(read());
@@ -39,17 +33,17 @@ addEventListener('pageshow', ({ persisted }) => {
   if (persisted) session.set(read());
 });
 
-export function keepSession(begun: Omit<Session, 'endsAtMs'>): void {
-  const next: Session = { ...begun, endsAtMs: Date.now() + lifetimeMsOf(begun.token) };
+export function keepSession(started: Omit<Session, 'endsAtMs'>): void {
+  const next: Session = { ...started, endsAtMs: Date.now() + lifetimeMsOf(started.token) };
   localStorage.setItem(key, JSON.stringify(next));
-  farewell.set(undefined);
+  signOutReason.set(undefined);
   session.set(next);
 }
 
 /** Ends the session in all tabs. `why` is shown to a user who did not sign out. */
 export function dropSession(why?: string): void {
   localStorage.removeItem(key);
-  farewell.set(why);
+  signOutReason.set(why);
   session.set(undefined);
 }
 

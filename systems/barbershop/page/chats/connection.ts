@@ -3,27 +3,27 @@ import { chatApi } from '../session/clients.ts';
 import { codeOf } from '../session/problems.ts';
 import { closeCodes, type Frame } from './wire.ts';
 
-export interface LineOptions {
+export interface ConnectionOptions {
   readonly chatId: number;
   readonly identifier: string;
   /** The last message received. A new connection resumes after it. */
   readonly lastSeq: () => number;
   readonly opened: () => void;
-  readonly heard: (frame: Frame) => void;
+  readonly received: (frame: Frame) => void;
   readonly lost: () => void;
   /** Called when the chat no longer exists. */
   readonly ended: () => void;
 }
 
 /** A connection to a chat that reconnects until it is closed. */
-export class Line {
-  readonly #options: LineOptions;
+export class Connection {
+  readonly #options: ConnectionOptions;
   #socket: WebSocket | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #delayMs: number = limits.reconnectMs;
   #isClosed = false;
 
-  constructor(options: LineOptions) {
+  constructor(options: ConnectionOptions) {
     this.#options = options;
     addEventListener('online', this.#restart);
     addEventListener('offline', this.#restart);
@@ -45,30 +45,24 @@ export class Line {
   };
 
   drop(): void {
-    this.#letGo();
+    this.#disconnect();
     this.#options.lost();
-    this.#connectLater();
+    // Jitter keeps clients from reconnecting all at once after an instance fails.
+    this.#timer = setTimeout(() => void this.#connect(), this.#delayMs * (0.5 + Math.random() / 2));
+    this.#delayMs = Math.min(limits.reconnectMsMax, this.#delayMs * 2);
   }
 
   close(): void {
     this.#isClosed = true;
     removeEventListener('online', this.#restart);
     removeEventListener('offline', this.#restart);
-    this.#letGo();
+    this.#disconnect();
   }
 
-  #letGo(): void {
+  #disconnect(): void {
     clearTimeout(this.#timer);
-    const socket = this.#socket;
+    this.#socket?.close();
     this.#socket = undefined;
-    socket?.close();
-  }
-
-  #connectLater(): void {
-    clearTimeout(this.#timer);
-    // Jitter keeps clients from reconnecting all at once after an instance fails.
-    this.#timer = setTimeout(() => void this.#connect(), this.#delayMs * (0.5 + Math.random() / 2));
-    this.#delayMs = Math.min(limits.reconnectMsMax, this.#delayMs * 2);
   }
 
   async #connect(): Promise<void> {
@@ -90,19 +84,16 @@ export class Line {
       `${location.origin.replace(/^http/, 'ws')}/chat/chat/${identifier}?${query}`,
     );
     this.#socket = socket;
-    const isPresent = (): boolean => this.#socket === socket;
-    socket.onopen = () => {
-      if (isPresent()) this.#options.opened();
-    };
+    socket.onopen = () => this.#options.opened();
     socket.onmessage = ({ data }) => {
-      if (!isPresent()) return;
       const frame: Frame = JSON.parse(data);
       // A rejected client keeps backing off.
       if (frame.type !== 'error') this.#delayMs = limits.reconnectMs;
-      this.#options.heard(frame);
+      this.#options.received(frame);
     };
+    // A socket that this side has closed still emits `close`, but no `open` or `message`.
     socket.onclose = ({ code }) => {
-      if (!isPresent()) return;
+      if (this.#socket !== socket) return;
       if (code === closeCodes.deleted) this.#options.ended();
       else this.drop();
     };
