@@ -1,5 +1,7 @@
 import { defineSystem } from 'holdfast/topology';
-import { deleteKey, get, put, token, view } from './commands.ts';
+import { deleteKey, get, put } from './commands/key-commands.ts';
+import { token } from './commands/token-command.ts';
+import { view } from './commands/view-command.ts';
 
 export default defineSystem({
   name: 'kvs',

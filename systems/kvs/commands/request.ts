@@ -1,5 +1,6 @@
-import { request } from 'node:http';
-import { describeError, HoldfastError, keyHeader, must } from 'holdfast/std';
+import { type IncomingMessage, request } from 'node:http';
+import { text as readText } from 'node:stream/consumers';
+import { describeError, HoldfastError, jsonOrUndefined } from 'holdfast/std';
 import type { CommandContext } from 'holdfast/topology';
 
 const timeoutMs = 10_000;
@@ -10,8 +11,6 @@ export interface ReplicaRequest {
   readonly path: string;
   readonly body?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** Whether the request needs the cluster key. */
-  readonly isInternal?: boolean;
 }
 
 export interface ReplicaResponse {
@@ -36,9 +35,8 @@ export async function send(
   for (const address of addresses) {
     try {
       // A replica that hangs is skipped early if there are others to try.
-      if (replica === undefined)
-        await sendToOne(address, undefined, { method: 'GET', path: '/ready' }, readyMs);
-      return await sendToOne(address, context.clusterKey, replicaRequest, timeoutMs);
+      if (replica === undefined) await sendToOne(address, { method: 'GET', path: '/ready' }, readyMs);
+      return await sendToOne(address, replicaRequest, timeoutMs);
     } catch (error) {
       if (!(error instanceof HoldfastError) || error.mayHaveExecuted) throw error;
       failures.push(error.message);
@@ -48,10 +46,17 @@ export async function send(
   throw new HoldfastError('unavailable', failures.join(' ') + hint);
 }
 
-/** Describes why a replica refused a request. */
-export function refusalIn({ replica, status, text, fields }: ReplicaResponse): string {
+/** Prints why a replica refused a request, and returns the exit code. */
+export function reportRefusal(context: CommandContext, response: ReplicaResponse): number {
+  const { replica, status, text, fields } = response;
   const why = typeof fields.error === 'string' ? fields.error : text.slice(0, 200);
-  return `${replica}: ${why.replace(/\.$/, '')} (${status}).`;
+  context.complain(`${replica}: ${why.replace(/\.$/, '')} (${status}).`);
+  if (why.startsWith('Causal dependencies')) {
+    context.complain(
+      'The replica is behind what an earlier command saw. Try again, or ignore that with --fresh.',
+    );
+  }
+  return 1;
 }
 
 function addressOf(context: CommandContext, replica: string): string {
@@ -62,83 +67,46 @@ function addressOf(context: CommandContext, replica: string): string {
     throw new HoldfastError('invalid_argument', message);
   }
   const all = context.addressesOf('kvs');
-  const number = Number(replica);
-  if (number >= 1 && number <= all.length) return must(all[number - 1], 'an address');
+  const address = all[Number(replica) - 1];
+  if (address !== undefined) return address;
   const message = `There is no replica ${replica}: they are numbered from 1 to ${all.length}.`;
   throw new HoldfastError('invalid_argument', message);
 }
 
-function sendToOne(
+async function sendToOne(
   address: string,
-  key: string | undefined,
-  replicaRequest: ReplicaRequest,
+  { method, path, body, headers }: ReplicaRequest,
   withinMs: number,
 ): Promise<ReplicaResponse> {
-  const { method, path, body, headers, isInternal = false } = replicaRequest;
-  const { hostname, port, host } = new URL(address);
-  return new Promise((resolve, reject) => {
-    let isConnected = false;
-    const fail = (error: unknown): void => reject(failureOf(replicaRequest, host, isConnected, error));
-    const sent = request(
-      {
-        // Avoid `fetch`, which would resolve the keys `.` and `..` as path segments.
-        ...{ hostname: hostname.replace(/^\[|\]$/g, ''), port, path, method },
-        // A dedicated connection, so that nothing has been sent before it is established.
-        agent: false,
-        headers: {
-          ...headers,
-          'content-length': Buffer.byteLength(body ?? ''),
-          // The cluster key is sent only with requests that need it.
-          ...(isInternal && key !== undefined ? { [keyHeader]: key } : {}),
-        },
-        signal: AbortSignal.timeout(withinMs),
-      },
-      (response) => {
-        response.toArray().then((chunks) => {
-          const text = Buffer.concat(chunks).toString();
-          resolve({ status: response.statusCode ?? 0, text, fields: fieldsIn(text), replica: host });
-        }, fail);
-      },
-    );
-    sent.on('socket', (socket) => {
-      socket.once('connect', () => {
-        isConnected = true;
-      });
-    });
-    sent.on('error', fail);
-    sent.end(body);
+  const { host } = new URL(address);
+  const signal = AbortSignal.timeout(withinMs);
+  // Avoid `fetch`, which would resolve the keys `.` and `..` as path segments.
+  const sent = request(address, {
+    method,
+    path,
+    headers: { ...headers, 'content-length': Buffer.byteLength(body ?? '') },
+    // A dedicated connection, so that nothing has been sent before it is established.
+    agent: false,
+    signal,
   });
-}
-
-function failureOf(
-  { method, path }: ReplicaRequest,
-  host: string,
-  isConnected: boolean,
-  cause: unknown,
-): HoldfastError {
-  const why = reasonOf(cause);
-  if (!isConnected || method === 'GET') {
-    const message = `${host} cannot be reached (${why}).`;
-    return new HoldfastError('unavailable', message, { mayHaveExecuted: false });
-  }
-  const look = path === '/view' ? 'view' : 'get <key>';
-  const message =
-    `${host} was sent the request and has not responded (${why}): it may or may not have been done. ` +
-    `Look with \`npx holdfast kvs ${look}\`, and do it again if it was not.`;
-  return new HoldfastError('unavailable', message, { mayHaveExecuted: true });
-}
-
-function fieldsIn(text: string): Readonly<Record<string, unknown>> {
+  let isConnected = false;
+  sent.on('socket', (socket) => socket.once('connect', () => (isConnected = true)));
   try {
-    return JSON.parse(text) as Readonly<Record<string, unknown>>;
-  } catch {
-    return {};
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      sent.on('response', resolve).on('error', reject).end(body);
+    });
+    const text = await readText(response);
+    const fields = (jsonOrUndefined(text) ?? {}) as ReplicaResponse['fields'];
+    return { status: response.statusCode ?? 0, text, fields, replica: host };
+  } catch (error) {
+    const { code = describeError(error) } = error as NodeJS.ErrnoException;
+    const why = signal.aborted ? 'no response in time' : code;
+    const mayHaveExecuted = isConnected && method !== 'GET';
+    const command = path === '/view' ? 'view' : 'get <key>';
+    const message = mayHaveExecuted
+      ? `${host} was sent the request and has not responded (${why}): it may or may not have been done. ` +
+        `Look with \`npx holdfast kvs ${command}\`, and do it again if it was not.`
+      : `${host} cannot be reached (${why}).`;
+    throw new HoldfastError('unavailable', message, { mayHaveExecuted });
   }
-}
-
-function reasonOf(error: unknown): string {
-  const { name, code } = error as NodeJS.ErrnoException;
-  return name === 'AbortError' || name === 'TimeoutError'
-    ? 'no response in time'
-    : (code ?? describeError(error));
 }
