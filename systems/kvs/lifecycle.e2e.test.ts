@@ -127,7 +127,7 @@ it('a replica that was removed stays out until it is added again or started agai
   await until(isIn, 'its start brings it back', backMs);
 });
 
-it('everything acknowledged is there after kill -9 of all replicas at once', {
+it('acknowledged writes survive kill -9 of all replicas at once', {
   timeout: limits.testMs,
 }, async () => {
   const written = new Map<string, number>();

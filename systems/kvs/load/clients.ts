@@ -1,22 +1,17 @@
 import { setTimeout } from 'node:timers/promises';
 import { CausalHistory, checkCausal } from 'holdfast/checkers';
 import { HoldfastError } from 'holdfast/std';
-import type { Check, ClientOperation } from 'holdfast/topology';
+import type { Check } from 'holdfast/topology';
 import { limits } from './limits.ts';
-import { type ReplicaResponse, send } from './request.ts';
-import { Session } from './session.ts';
+import { type ReplicaRequest, type ReplicaResponse, send } from './request.ts';
+import { Session, type SessionOptions } from './session.ts';
 
-export interface ClientsOptions {
-  /** `host:port` of each replica. */
-  readonly addresses: readonly string[];
+export interface ClientsOptions extends Omit<SessionOptions, 'name' | 'history' | 'contested'> {
   readonly sessions: number;
   /** The prefix of all their keys and values. They do not touch other keys. */
   readonly prefix?: string | undefined;
-  readonly restMs?: number | undefined;
-  readonly requestMs?: number | undefined;
   /** The time that replicas get to converge. The default is `limits.settleMaxMs`. */
   readonly settleMaxMs?: number | undefined;
-  readonly record?: ((operation: ClientOperation) => void) | undefined;
 }
 
 /** Clients that read and write, with checks of the store's guarantees afterwards. */
@@ -26,9 +21,6 @@ export class StoreClients {
   readonly #contested: readonly string[];
   readonly #history = new CausalHistory();
   readonly #settleMaxMs: number;
-  /** The write-once keys that were attempted and may exist, and those that were acknowledged and must. */
-  readonly #tried = new Set<string>();
-  readonly #kept = new Set<string>();
   #running: Promise<unknown> = Promise.resolve();
 
   constructor({ addresses, sessions, prefix = '', settleMaxMs, ...options }: ClientsOptions) {
@@ -44,8 +36,6 @@ export class StoreClients {
         addresses: [...addresses.slice(first), ...addresses.slice(0, first)],
         history: this.#history.session(name),
         contested: this.#contested,
-        onTried: (key) => this.#tried.add(key),
-        onKept: (key) => this.#kept.add(key),
       });
     });
   }
@@ -75,7 +65,7 @@ export class StoreClients {
       ];
     }
     const nothingLost = await this.#nothingLost(this.#settledByMs());
-    const unequal = (await holdsBy(this.#settledByMs(), () => this.#isEqual())) ? [] : await this.#states();
+    const unequal = await this.#unequal(this.#settledByMs());
     await this.#recordFinals();
     return [{ name: 'convergence', counterExample: unequal }, nothingLost, this.#causal()];
   }
@@ -86,13 +76,11 @@ export class StoreClients {
    */
   async clean(): Promise<void> {
     const lastMs = this.#settledByMs();
+    const keys = [...this.sessions.flatMap(({ attempted }) => attempted), ...this.#contested];
+    const isGone = (status: number): boolean => status === 200 || status === 404;
     const cleanAt = (address: string): Promise<void> =>
-      eachOf([...this.#tried, ...this.#contested], async (key) => {
-        const isGone = async (): Promise<boolean> => {
-          const response = await send({ address, method: 'DELETE', key, withinMs: limits.requestMs });
-          return response?.status === 200 || response?.status === 404;
-        };
-        if (await holdsBy(lastMs, isGone)) return;
+      eachOf(keys, async (key) => {
+        if (await sendUntil(lastMs, { address, method: 'DELETE', key }, isGone)) return;
         throw new HoldfastError('unavailable', `${address} does not delete ${key}, and maybe others.`);
       });
     // Clean each replica even if another one fails.
@@ -109,8 +97,9 @@ export class StoreClients {
     const pairs = this.#addresses.flatMap((address) =>
       this.sessions.map((session) => ({ address, session })),
     );
+    const key = this.#contested[0] as string;
     const problems = pairs.map(async ({ address, session: { metadata, name } }) => {
-      const response = await this.#getBy(lastMs, address, this.#contested[0] as string, metadata);
+      const response = await sendUntil(lastMs, { address, method: 'GET', key, metadata });
       return response === undefined ? [`${address} never caught up with what ${name} saw.`] : [];
     });
     return (await Promise.all(problems)).flat();
@@ -125,9 +114,11 @@ export class StoreClients {
     const name = 'nothing-lost';
     const lost: string[] = [];
     const silent = new Set<string>();
+    const keys = this.sessions.flatMap(({ acknowledged }) => acknowledged);
     for (const address of this.#addresses) {
-      await eachOf([...this.#kept], async (key) => {
-        const response = silent.has(address) ? undefined : await this.#getBy(lastMs, address, key);
+      await eachOf(keys, async (key) => {
+        if (silent.has(address)) return;
+        const response = await sendUntil(lastMs, { address, method: 'GET', key });
         if (response === undefined) silent.add(address);
         else if (response.body.value !== key) {
           const found = JSON.stringify(response.body.value ?? null);
@@ -145,59 +136,48 @@ export class StoreClients {
     };
   }
 
-  async #isEqual(): Promise<boolean> {
-    return new Set((await this.#states()).map((state) => state.replace(/^\S+ /, ''))).size === 1;
+  /** Waits until all replicas hold the same values. Returns what each holds if they still differ then. */
+  async #unequal(lastMs: number): Promise<readonly string[]> {
+    for (;;) {
+      const states = await Promise.all(this.#addresses.map((address) => this.#stateAt(address)));
+      if (new Set(states).size === 1) return [];
+      if (performance.now() > lastMs)
+        return states.map((state, at) => `${this.#addresses[at]} has ${state}`);
+      await setTimeout(limits.pollMs);
+    }
   }
 
-  async #states(): Promise<readonly string[]> {
-    return Promise.all(
-      this.#addresses.map(async (address) => {
-        const values = this.#contested.map(
-          async (key) => (await this.#get(address, key))?.body.value ?? null,
-        );
-        return `${address} has ${JSON.stringify(await Promise.all(values))}`;
-      }),
+  async #stateAt(address: string): Promise<string> {
+    const responses = await Promise.all(
+      this.#contested.map((key) => send({ address, method: 'GET', key })),
     );
+    return JSON.stringify(responses.map((response) => response?.body.value ?? null));
   }
 
   async #recordFinals(): Promise<void> {
     for (const address of this.#addresses) {
       const final = this.#history.final(address);
       for (const key of this.#contested) {
-        const response = await this.#get(address, key);
+        const response = await send({ address, method: 'GET', key });
         if (response?.status === 200) final.get(key, response.body.value as string);
         else if (response?.status === 404) final.absent(key);
       }
     }
   }
-
-  /** Polls until the replica returns its state. Returns undefined at the deadline. */
-  async #getBy(
-    lastMs: number,
-    address: string,
-    key: string,
-    metadata?: unknown,
-  ): Promise<ReplicaResponse | undefined> {
-    let response: ReplicaResponse | undefined;
-    const hasResponded = await holdsBy(lastMs, async () => {
-      response = await this.#get(address, key, metadata);
-      return response !== undefined && response.status < 500;
-    });
-    return hasResponded ? response : undefined;
-  }
-
-  #get(address: string, key: string, metadata?: unknown): Promise<ReplicaResponse | undefined> {
-    return send({ address, method: 'GET', key, metadata, withinMs: limits.requestMs });
-  }
 }
 
-/** Polls at least once until the condition holds. Returns false at `lastMs`, by `performance.now()`. */
-async function holdsBy(lastMs: number, holds: () => Promise<boolean>): Promise<boolean> {
-  while (!(await holds())) {
-    if (performance.now() > lastMs) return false;
+/** Repeats a request until its status is accepted. Returns undefined at `lastMs`, by `performance.now()`. */
+async function sendUntil(
+  lastMs: number,
+  request: ReplicaRequest,
+  isAccepted = (status: number) => status < 500,
+): Promise<ReplicaResponse | undefined> {
+  for (;;) {
+    const response = await send(request);
+    if (response !== undefined && isAccepted(response.status)) return response;
+    if (performance.now() > lastMs) return undefined;
     await setTimeout(limits.pollMs);
   }
-  return true;
 }
 
 async function eachOf<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {

@@ -1,4 +1,7 @@
 import { type Dispatcher, request } from 'undici';
+import { limits } from './limits.ts';
+
+export type Method = 'GET' | 'PUT' | 'DELETE';
 
 /** A replica's response. */
 export interface ReplicaResponse {
@@ -9,12 +12,12 @@ export interface ReplicaResponse {
 export interface ReplicaRequest {
   /** `host:port` */
   readonly address: string;
-  readonly method: 'GET' | 'PUT' | 'DELETE';
+  readonly method: Method;
   readonly key: string;
   readonly value?: string | undefined;
   /** The client's causal metadata. */
   readonly metadata?: unknown;
-  readonly withinMs: number;
+  readonly withinMs?: number | undefined;
   readonly dispatcher?: Dispatcher | undefined;
 }
 
@@ -25,13 +28,10 @@ export async function send(replicaRequest: ReplicaRequest): Promise<ReplicaRespo
     const response = await request(`http://${address}/kvs/${key}`, {
       method,
       body: JSON.stringify({ value, 'causal-metadata': metadata }),
-      signal: AbortSignal.timeout(withinMs),
+      signal: AbortSignal.timeout(withinMs ?? limits.requestMs),
       ...(dispatcher === undefined ? {} : { dispatcher }),
     });
-    return {
-      status: response.statusCode,
-      body: JSON.parse(await response.body.text()) as ReplicaResponse['body'],
-    };
+    return { status: response.statusCode, body: (await response.body.json()) as ReplicaResponse['body'] };
   } catch {
     return undefined;
   }

@@ -3,7 +3,7 @@ import type { CausalSession } from 'holdfast/checkers';
 import type { ClientOperation } from 'holdfast/topology';
 import { Agent } from 'undici';
 import { limits } from './limits.ts';
-import { type ReplicaResponse, send } from './request.ts';
+import { type Method, type ReplicaResponse, send } from './request.ts';
 
 export interface SessionOptions {
   readonly name: string;
@@ -16,10 +16,6 @@ export interface SessionOptions {
   /** Pause between requests. The default is none. */
   readonly restMs?: number | undefined;
   readonly requestMs?: number | undefined;
-  /** Called before each write to a key that is written once: it may take effect without a response. */
-  readonly onTried: (key: string) => void;
-  /** Called when such a write was acknowledged. */
-  readonly onKept: (key: string) => void;
   /** Called when an operation is served, however many replicas it tried, or when it times out. */
   readonly record?: ((operation: ClientOperation) => void) | undefined;
 }
@@ -30,34 +26,30 @@ export interface SessionOptions {
  * the value; all of those must exist in the end.
  */
 export class Session {
+  readonly name: string;
+  /** The session's causal metadata. */
+  metadata: unknown = null;
+  /** The number of responses with status 2xx or 404. */
+  answered = 0;
+  /** The write-once keys that were attempted and may exist, and those that were acknowledged and must. */
+  readonly attempted: string[] = [];
+  readonly acknowledged: string[] = [];
   readonly #options: SessionOptions;
   readonly #agent = new Agent({ connections: 1, connect: { timeout: 2_000 } });
-  #metadata: unknown = null;
   #at = 0;
-  #count = 0;
   #isOver = false;
   /** When the session began waiting for a replica to serve it. */
   #sinceMs: number | undefined;
-  /** The number of responses with status 2xx or 404. */
-  answered = 0;
 
   constructor(options: SessionOptions) {
+    this.name = options.name;
     this.#options = options;
-  }
-
-  get name(): string {
-    return this.#options.name;
-  }
-
-  /** The session's causal metadata. */
-  get metadata(): unknown {
-    return this.#metadata;
   }
 
   async run(): Promise<void> {
     const { restMs = 0 } = this.#options;
-    while (!this.#isOver) {
-      await this.#act(this.#count++);
+    for (let count = 0; !this.#isOver; count++) {
+      await this.#act(count);
       if (restMs > 0) await setTimeout(restMs);
     }
     await this.#agent.destroy();
@@ -75,24 +67,23 @@ export class Session {
       case 3:
         return this.#put(key, mark);
       case 5:
+      case 7:
         return this.#get(key);
       case 6:
         return this.#delete(key, mark);
-      case 7:
-        return this.#get(key);
       default:
         return this.#put(mark, mark);
     }
   }
 
   async #put(key: string, value: string): Promise<void> {
-    const { history, onTried, onKept } = this.#options;
-    if (key === value) onTried(key);
+    const { history } = this.#options;
+    if (key === value) this.attempted.push(key);
     const response = await this.#send('PUT', key, value);
     if (response === undefined) history.put(key, value, 'unknown');
     else if (response.status === 200 || response.status === 201) {
       history.put(key, value);
-      if (key === value) onKept(key);
+      if (key === value) this.acknowledged.push(key);
     }
   }
 
@@ -114,28 +105,20 @@ export class Session {
   }
 
   /** Returns undefined if there was no response, in which case the request may have been executed. */
-  async #send(
-    method: 'GET' | 'PUT' | 'DELETE',
-    key: string,
-    value?: string,
-  ): Promise<ReplicaResponse | undefined> {
-    const { addresses, requestMs = limits.requestMs } = this.#options;
+  async #send(method: Method, key: string, value?: string): Promise<ReplicaResponse | undefined> {
+    const { addresses, requestMs } = this.#options;
     const address = addresses[this.#at % addresses.length] as string;
     this.#sinceMs ??= performance.now();
-    const request = { address, method, key, value, metadata: this.#metadata };
+    const request = { address, method, key, value, metadata: this.metadata };
     const response = await send({ ...request, withinMs: requestMs, dispatcher: this.#agent });
     if (response !== undefined && (response.status < 300 || response.status === 404)) {
-      this.#metadata = response.body['causal-metadata'];
+      this.metadata = response.body['causal-metadata'];
       this.answered++;
       this.#ended(this.#sinceMs);
     } else {
       this.#at++;
-      if (performance.now() - this.#sinceMs > limits.operationTimeoutMs) {
-        this.#ended(
-          this.#sinceMs,
-          `no replica served it in time, ${address} ${response?.status ?? 'silent'}`,
-        );
-      }
+      const error = `no replica served it in time, ${address} ${response?.status ?? 'silent'}`;
+      if (performance.now() - this.#sinceMs > limits.operationTimeoutMs) this.#ended(this.#sinceMs, error);
       await setTimeout(limits.moveOnMs);
     }
     // After a 504 the write may or may not have taken effect.

@@ -1,7 +1,7 @@
 /**
- * The JSON text of one member of the object that `text` holds, exactly as it was written: numbers keep all
- * their digits. Of several with the name it is the last, as for JSON.parse. `text` has been parsed before:
- * nothing is checked here.
+ * Returns the JSON text of one member of the object in `text`, exactly as it was written, so that numbers
+ * keep all their digits. If the name is repeated, the last member counts, as in JSON.parse. `text` must be
+ * valid JSON: nothing is checked here.
  */
 export function memberText(text: string, name: string): string | undefined {
   let at = skipSpace(text, text.indexOf('{') + 1);
