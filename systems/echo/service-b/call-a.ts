@@ -1,64 +1,35 @@
 import { createClient } from '@connectrpc/connect';
 import type { Calls } from 'holdfast/calls';
-import { describeError, HoldfastError } from 'holdfast/std';
+import { describeError, HoldfastError, jsonOrUndefined } from 'holdfast/std';
 import { ServiceA } from '../gen/service_a_pb.js';
 import type { Via } from './via.ts';
 
 /** A call of A takes no longer than this, whatever deadline the request has. */
 export const callTimeoutMs = 1_000;
 
-export type CallA = (msg: string) => Promise<Echoed>;
-
-export interface Echoed {
-  readonly echo: string;
-}
-
-/** Calls A over HTTP or gRPC, with the same responses and errors for both. */
-export function callA(calls: Calls, via: Via): CallA {
-  return via === 'http' ? overHttp(calls) : overGrpc(calls);
-}
-
-function overHttp(calls: Calls): CallA {
+/** Returns a function that calls A over HTTP or gRPC, with the same results and errors for both. */
+export function callA(calls: Calls, via: Via): (msg: string) => Promise<string> {
+  if (via === 'grpc') {
+    const client = createClient(ServiceA, calls.transport('echo-a'));
+    return async (msg) => echoIn((await client.echo({ msg }, { timeoutMs: callTimeoutMs })).msg);
+  }
   return async (msg) => {
     const path = `/echo?msg=${encodeURIComponent(msg)}`;
     const response = await calls.request('echo-a', { path, timeoutMs: callTimeoutMs });
-    const text = response.text();
-    if (response.status < 200 || response.status > 299) {
-      throw new HoldfastError(
-        'unknown',
-        `Provider responded with status ${response.status}: ${excerpt(text)}`,
-      );
-    }
-    return echoedIn(text);
+    if (response.status >= 200 && response.status <= 299) return echoIn(response.text());
+    throw badResponse(`status ${response.status}`, response.text());
   };
 }
 
-function overGrpc(calls: Calls): CallA {
-  const client = createClient(ServiceA, calls.transport('echo-a'));
-  return async (msg) => echoedIn((await client.echo({ msg }, { timeoutMs: callTimeoutMs })).msg);
+function echoIn(text: string): string {
+  const value = jsonOrUndefined(text) as { echo?: unknown } | null | undefined;
+  if (typeof value?.echo === 'string') return value.echo;
+  throw badResponse('something that is not an echo', text);
 }
 
-function echoedIn(text: string): Echoed {
-  const value = parsed(text);
-  if (typeof value === 'object' && value !== null && 'echo' in value && typeof value.echo === 'string') {
-    return { echo: value.echo };
-  }
-  throw new HoldfastError(
-    'unknown',
-    `Provider responded with something that is not an echo: ${excerpt(text)}`,
-  );
-}
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
-function excerpt(text: string): string {
-  return JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}...` : text);
+function badResponse(what: string, text: string): HoldfastError {
+  const excerpt = JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}...` : text);
+  return new HoldfastError('unknown', `Provider responded with ${what}: ${excerpt}`);
 }
 
 /** Returns the message that B sends to its client when a call to A fails. */

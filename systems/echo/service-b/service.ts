@@ -22,10 +22,10 @@ export function serviceB(options: { readonly via: Via }) {
         const msg = [request.query.msg ?? ''].flat()[0] ?? '';
         if (log.enables('info')) log.info('calling', { service: 'A', ...target, msg });
         try {
-          const echoed = await call(msg);
+          const echo = await call(msg);
           if (log.enables('info'))
             log.info({ endpoint: '/call-echo', status: 'ok', latency_ms: latencyMs() });
-          return { service_b: 'ok', service_a: echoed };
+          return { service_b: 'ok', service_a: { echo } };
         } catch (failure) {
           const error = errorOf(failure);
           log.error({

@@ -3,11 +3,8 @@ import { HoldfastError } from 'holdfast/std';
 /** How B calls A. */
 export type Via = 'http' | 'grpc';
 
-/** `--via http|grpc`, else CALL_VIA, else http. Throws `invalid_argument` on anything else. */
-export function viaFrom(
-  args: readonly string[],
-  environment: Readonly<Record<string, string | undefined>>,
-): Via {
+/** Reads `--via`, or else CALL_VIA. The default is http. Throws `invalid_argument` on anything else. */
+export function viaFrom(args: readonly string[], environment: NodeJS.ProcessEnv): Via {
   let given = environment.CALL_VIA;
   for (let index = 0; index < args.length; index++) {
     const arg = args[index] as string;
