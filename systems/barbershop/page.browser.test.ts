@@ -185,7 +185,8 @@ it('signing out ends the session in all tabs and revokes the token', async () =>
   const token = await other.evaluate<string>(
     "JSON.parse(localStorage.getItem('barbershop.session')).token",
   );
-  const overview = () => send(gateway, 'GET', '/chat/chats/overview', undefined, token);
+  const overview = () =>
+    send(gateway, 'GET', '/chat/chats/overview', undefined, { authorization: `Bearer ${token}` });
   expect(await overview()).toEqual([]);
   await carla.page.getByRole('button', { name: 'Sign out' }).click();
   for (const page of [carla.page, other]) await page.getByRole('heading', { name: 'Come in' }).waitFor();

@@ -1,4 +1,4 @@
-import { HoldfastError } from 'holdfast/std';
+import { HoldfastError } from 'holdfast';
 import type { DemoContext } from 'holdfast/topology';
 import { Guest, type Person } from './guest.ts';
 import { addHistory } from './history.ts';
@@ -26,15 +26,15 @@ export async function demo(context: DemoContext): Promise<void> {
   }
 }
 
-/** Returns the ids of the barbers. Rejects with `already_exists` where others use the barbershop. */
+/** Returns the ids of the barbers. Rejects with `already_exists` if the barbershop has real users. */
 async function fill(gateway: string): Promise<number[]> {
-  const come = (...who: Parameters<typeof person>) => Guest.signUp(gateway, person(...who));
-  const anna = await firstToCome(gateway, person('anna', 'Anna Dunn', 'customer'));
-  const carl = await come('carl', 'Carl Berg', 'customer');
-  const rosa = await come('rosa', 'Rosa Marchetti', 'employee');
-  const theo = await come('theo', 'Theo Lindqvist', 'employee');
-  const amara = await come('amara', 'Amara Okafor', 'employee');
-  const jun = await come('jun', 'Jun Watanabe', 'employee');
+  const signUp = (...who: Parameters<typeof person>) => Guest.signUp(gateway, person(...who));
+  const anna = await firstUser(gateway, person('anna', 'Anna Dunn', 'customer'));
+  const carl = await signUp('carl', 'Carl Berg', 'customer');
+  const rosa = await signUp('rosa', 'Rosa Marchetti', 'employee');
+  const theo = await signUp('theo', 'Theo Lindqvist', 'employee');
+  const amara = await signUp('amara', 'Amara Okafor', 'employee');
+  const jun = await signUp('jun', 'Jun Watanabe', 'employee');
   const barbers = await barbersAt(gateway);
   for (const [{ id }, rating] of [[rosa, 4.8] as const, [theo, 4.5] as const, [amara, 4.2] as const]) {
     // Another user may have rated them since the demo data was started.
@@ -56,11 +56,11 @@ async function fill(gateway: string): Promise<number[]> {
   for (const barber of [rosa, theo, amara, jun]) await openHours(barber);
   // The ninth slot is at 14:00.
   await rosa.confirm((await anna.book(rosa, nextSaturday(), 8))?.id);
-  await (await come('mia', 'Mia Novak', 'customer')).book(rosa, nextSaturday(), 1);
+  await (await signUp('mia', 'Mia Novak', 'customer')).book(rosa, nextSaturday(), 1);
   return [rosa, theo, amara, jun].map(({ id }) => id);
 }
 
-/** Leaves hours alone that the barber has set. */
+/** Sets working hours, unless the barber has set some. */
 async function openHours(barber: Guest): Promise<void> {
   if ('week' in ((await barber.send('GET', `/booking/hours?employee_id=${barber.id}`)) as object)) return;
   const week = Object.fromEntries(
@@ -78,15 +78,15 @@ function nextSaturday(): string {
 }
 
 /** The first demo user marks the demo as started for later runs, even if other users have signed up since. */
-async function firstToCome(gateway: string, anna: Person): Promise<Guest> {
+async function firstUser(gateway: string, anna: Person): Promise<Guest> {
   const known = await Guest.signIn(gateway, anna);
   if (known !== undefined) return known;
   if ((await barbersAt(gateway)).length === 0) return Guest.signUp(gateway, anna);
   throw new HoldfastError('already_exists', 'There are other barbers already.');
 }
 
-async function barbersAt(gateway: string): Promise<readonly Barber[]> {
-  return (await persist(() => send(gateway, 'GET', '/authen/users/list/employee'))) as readonly Barber[];
+function barbersAt(gateway: string): Promise<Barber[]> {
+  return persist(() => send<Barber[]>(gateway, 'GET', '/authen/users/list/employee'));
 }
 
 interface Barber {

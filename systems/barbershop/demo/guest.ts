@@ -1,4 +1,4 @@
-import { HoldfastError } from 'holdfast/std';
+import { HoldfastError } from 'holdfast';
 import { limits } from './limits.ts';
 import { persist } from './persist.ts';
 import { send } from './request.ts';
@@ -11,6 +11,8 @@ export interface Person {
   readonly user_type: 'customer' | 'employee';
 }
 
+export type SignedIn = { readonly user_id: number; readonly token: string };
+
 /**
  * A client that uses the barbershop through its gateway, as the page does. It retries transient failures, and
  * does not repeat what was already done.
@@ -18,7 +20,7 @@ export interface Person {
 export class Guest {
   readonly id: number;
   readonly #gateway: string;
-  readonly #token: string;
+  readonly #headers: Readonly<Record<string, string>>;
 
   /**
    * Signs up, or signs in if the account exists. Rejects with `already_exists` if the name is taken with
@@ -34,45 +36,43 @@ export class Guest {
   /** Returns undefined if no user has this name and password. */
   static async signIn(gateway: string, { username, password }: Person): Promise<Guest | undefined> {
     const known = { username, password };
-    const response = await unlessRefused(() => send(gateway, 'POST', '/authen/authen/signin', known));
-    if (response === undefined) return undefined;
-    const { user_id: id, token } = response as { user_id: number; token: string };
-    return new Guest(gateway, id, token);
+    const user = await unlessRefused(() => send<SignedIn>(gateway, 'POST', '/authen/authen/signin', known));
+    return user && new Guest(gateway, user);
   }
 
-  private constructor(gateway: string, id: number, token: string) {
+  private constructor(gateway: string, { user_id, token }: SignedIn) {
     this.#gateway = gateway;
-    this.id = id;
-    this.#token = token;
+    this.id = user_id;
+    this.#headers = { authorization: `Bearer ${token}` };
   }
 
   /** Resolves with the response body. An error response rejects with a `HoldfastError`. */
   send(method: string, path: string, body?: object): Promise<unknown> {
-    return persist(() => this.#requestOnce(method, path, body));
+    return persist(() => this.#sendOnce(method, path, body));
   }
 
   /** Resolves with an appointment that the two have, or books the free slot of that day with this index. */
   book(barber: Guest, date: string, index: number): Promise<Appointment | undefined> {
     return persist(async () => {
-      const own = (await this.#requestOnce('GET', '/booking/appointments')) as readonly Appointment[];
+      const own = await this.#sendOnce<Appointment[]>('GET', '/booking/appointments');
       const known = own.find(({ employee_id }) => employee_id === barber.id);
       if (known !== undefined) return known;
-      const slots = await this.#requestOnce('GET', `/booking/slots?employee_id=${barber.id}&date=${date}`);
-      const starts_at = (slots as readonly { starts_at: string }[])[index]?.starts_at;
+      const slots = `/booking/slots?employee_id=${barber.id}&date=${date}`;
+      const starts_at = (await this.#sendOnce<{ starts_at: string }[]>('GET', slots))[index]?.starts_at;
       if (starts_at === undefined) return undefined;
-      return (await this.#requestOnce('POST', '/booking/appointments', {
+      return this.#sendOnce<Appointment>('POST', '/booking/appointments', {
         employee_id: barber.id,
         starts_at,
-      })) as Appointment;
+      });
     });
   }
 
   /** Confirms the appointment unless it has left the state `requested`. */
   confirm(id: number | undefined): Promise<void> {
     return persist(async () => {
-      const own = (await this.#requestOnce('GET', '/booking/appointments')) as readonly Appointment[];
+      const own = await this.#sendOnce<Appointment[]>('GET', '/booking/appointments');
       if (own.some((each) => each.id === id && each.state === 'requested'))
-        await this.#requestOnce('POST', `/booking/appointments/${id}/confirm`);
+        await this.#sendOnce('POST', `/booking/appointments/${id}/confirm`);
     });
   }
 
@@ -80,10 +80,10 @@ export class Guest {
   talkTo(barber: Guest): Promise<string> {
     // A retry looks the chat up first, because it may have been created despite an error.
     return persist(async () => {
-      const chats = (await this.#requestOnce('GET', '/chat/chats/list/my')) as readonly Chat[];
+      const chats = await this.#sendOnce<Chat[]>('GET', '/chat/chats/list/my');
       const chat = chats.find(({ employee_id }) => employee_id === barber.id);
       if (chat !== undefined) return `${this.#gateway.replace('http', 'ws')}/chat/chat/${chat.identifier}`;
-      const begun = await this.#requestOnce('POST', `/chat/chats/start?employee_id=${barber.id}`);
+      const begun = await this.#sendOnce('POST', `/chat/chats/start?employee_id=${barber.id}`);
       return (begun as { connect_url: string }).connect_url;
     });
   }
@@ -93,16 +93,16 @@ export class Guest {
     return persist(() => this.#say(chat, texts));
   }
 
-  #requestOnce(method: string, path: string, body?: object): Promise<unknown> {
-    return send(this.#gateway, method, path, body, this.#token);
+  #sendOnce<Body>(method: string, path: string, body?: object): Promise<Body> {
+    return send(this.#gateway, method, path, body, this.#headers);
   }
 
   async #say(chat: string, texts: readonly string[]): Promise<void> {
-    const socket = new WebSocket(chat, { headers: { authorization: `Bearer ${this.#token}` } });
+    const socket = new WebSocket(chat, { headers: this.#headers });
     const done = Promise.withResolvers<void>();
     const fail = (why: string) => done.reject(new HoldfastError('unavailable', why));
     const late = setTimeout(() => fail('A chat did not take its messages in time.'), limits.requestMs);
-    // Chat knows a message by its id, and sends it to its author whether it is new or not.
+    // Chat deduplicates messages by id, and echoes each to its author whether it is new or not.
     const idOf = (text: string) => text.slice(0, limits.messageIdLength);
     const left = new Set(texts.map(idOf));
     socket.onmessage = ({ data }) => {
@@ -136,7 +136,7 @@ interface Chat {
 }
 
 /** Returns undefined if the response has status 400. */
-async function unlessRefused(request: () => Promise<unknown>): Promise<unknown> {
+async function unlessRefused<Body>(request: () => Promise<Body>): Promise<Body | undefined> {
   try {
     return await persist(request);
   } catch (error) {

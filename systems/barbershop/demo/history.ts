@@ -3,7 +3,7 @@ import type { DemoContext } from 'holdfast/topology';
 import { type Batch, emptyBatch, etlPath } from '../analytics/wire.ts';
 import { limits } from './limits.ts';
 import { persist } from './persist.ts';
-import { requestJson } from './request.ts';
+import { send } from './request.ts';
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 
@@ -23,7 +23,7 @@ export async function addHistory(
     if (!isSunday) for (const [rank, id] of barberIds.entries()) addDay(history, id, rank, day);
   }
   const post = (path: string, body?: object) =>
-    requestJson(addressOf('analytics'), 'POST', `${etlPath}/${path}`, body, { [keyHeader]: clusterKey });
+    send(addressOf('analytics'), 'POST', `${etlPath}/${path}`, body, { [keyHeader]: clusterKey });
   // The run comes first: if the services have new databases, it sets the old facts aside.
   await persist(() => post('run'));
   await persist(() => post('import', history));

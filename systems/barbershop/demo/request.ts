@@ -2,49 +2,27 @@ import { type ErrorCode, HoldfastError } from 'holdfast/std';
 import { limits } from './limits.ts';
 
 /**
- * Sends a request to a gateway, anonymously if there is no token, and resolves with the response body. An
- * error response rejects with a `HoldfastError`: `invalid_argument` for status 400, and `unavailable` if it
- * may be transient.
+ * Sends a JSON request and resolves with the last line of the response body, parsed. An error response
+ * rejects with a `HoldfastError`: `invalid_argument` for status 400, and `unavailable` if it may be transient.
  */
-export function send(
-  gateway: string,
-  method: string,
-  path: string,
-  body?: unknown,
-  token?: string,
-): Promise<unknown> {
-  return requestJson(
-    gateway,
-    method,
-    path,
-    body,
-    token === undefined ? {} : { authorization: `Bearer ${token}` },
-  );
-}
-
-/** Like `send`, for any server and with any headers. Only the last line of the response is parsed. */
-export async function requestJson(
+export async function send<Body = unknown>(
   base: string,
   method: string,
   path: string,
-  body: unknown,
-  headers: Readonly<Record<string, string>>,
-): Promise<unknown> {
-  const init = {
+  body?: unknown,
+  headers: Readonly<Record<string, string>> = {},
+): Promise<Body> {
+  const { status, text } = await fetchText(base + path, {
     method,
-    headers: {
-      ...(body === undefined ? {} : { 'content-type': 'application/json' }),
-      ...headers,
-    },
+    headers: body === undefined ? headers : { 'content-type': 'application/json', ...headers },
     body: body === undefined ? null : JSON.stringify(body),
     signal: AbortSignal.timeout(limits.requestMs),
-  };
-  const { status, text } = await fetchText(base + path, init).catch((cause: unknown) => {
+  }).catch((cause: unknown) => {
     throw new HoldfastError('unavailable', `${method} ${path} got no response`, { cause });
   });
   if (status >= 400)
     throw new HoldfastError(codeOf(status), `${method} ${path} returned status ${status} ${text}`);
-  return text === '' ? undefined : JSON.parse(text.trimEnd().split('\n').at(-1) ?? '');
+  return (text === '' ? undefined : JSON.parse(text.trimEnd().split('\n').at(-1) ?? '')) as Body;
 }
 
 async function fetchText(url: string, init: RequestInit): Promise<{ status: number; text: string }> {

@@ -1,3 +1,4 @@
+import { EventEmitter, once } from 'node:events';
 import { WebSocket } from 'ws';
 
 export interface Heard {
@@ -19,21 +20,18 @@ export class Chatter {
   readonly opened: Promise<void>;
   /** Resolves to the close code. */
   readonly closed: Promise<number>;
-  readonly #wake = new Set<() => void>();
+  /** Emits `change` after each frame, and when the connection closes. */
+  readonly #events = new EventEmitter().setMaxListeners(0);
 
   constructor(url: string, headers: Readonly<Record<string, string>> = {}) {
     this.socket = new WebSocket(url, { headers });
     this.socket.on('message', (data) => {
       this.heard.push(JSON.parse(String(data)) as Heard);
-      for (const wake of this.#wake) wake();
+      this.#events.emit('change');
     });
     this.opened = new Promise((resolve) => this.socket.on('open', resolve));
-    this.closed = new Promise((resolve) => {
-      this.socket.on('close', (code) => {
-        resolve(code);
-        for (const wake of this.#wake) wake();
-      });
-    });
+    this.closed = new Promise((resolve) => this.socket.on('close', resolve));
+    this.socket.on('close', () => this.#events.emit('change'));
     this.socket.on('error', () => {});
   }
 
@@ -72,15 +70,7 @@ export class Chatter {
       if (signal.aborted || this.socket.readyState === WebSocket.CLOSED) {
         throw new Error(`${what} was not heard, only ${JSON.stringify(this.heard.slice(-5))}`);
       }
-      await new Promise<void>((resolve) => {
-        const wake = (): void => {
-          this.#wake.delete(wake);
-          signal.removeEventListener('abort', wake);
-          resolve();
-        };
-        this.#wake.add(wake);
-        signal.addEventListener('abort', wake);
-      });
+      await once(this.#events, 'change', { signal }).catch(() => {});
     }
   }
 

@@ -116,28 +116,25 @@ class Shop {
       await guests.startChat(customer, barber);
       const wanted = { employee_id: barber.id, starts_at: `2097-01-07T${10 + index}:00:00Z` };
       const { body } = await this.send(customer, 'POST', '/booking/appointments', [201], wanted);
-      await this.send(
-        barber,
-        'POST',
-        `/booking/appointments/${body.id}/${index === 0 ? 'confirm' : 'decline'}`,
-        [200],
-      );
+      const action = index === 0 ? 'confirm' : 'decline';
+      await this.send(barber, 'POST', `/booking/appointments/${body.id}/${action}`, [200]);
       customers.push(customer);
     }
     return { barber, stayer: customers[0] as Guest, leavers: customers.slice(1) };
   }
 
   async has(barber: Guest, view: View, { id }: Guest): Promise<boolean> {
-    if (view === 'account')
-      return (
-        (await this.send(barber, 'GET', `/authen/utilities/check?user_id=${id}`, [200, 400])).status === 200
+    if (view === 'account') {
+      const { status } = await this.send(
+        barber,
+        'GET',
+        `/authen/utilities/check?user_id=${id}`,
+        [200, 400],
       );
-    const { body } = await this.send(
-      barber,
-      'GET',
-      view === 'chat' ? '/chat/chats/list/my' : '/booking/appointments',
-      [200],
-    );
+      return status === 200;
+    }
+    const path = view === 'chat' ? '/chat/chats/list/my' : '/booking/appointments';
+    const { body } = await this.send(barber, 'GET', path, [200]);
     return body.some((each: { customer_id: number }) => each.customer_id === id);
   }
 

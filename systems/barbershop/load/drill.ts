@@ -19,8 +19,8 @@ export async function startClients(context: DrillContext): Promise<Clients> {
   const run = Date.now().toString(36);
   const onSent = ({ by, id, startMs, isAcknowledged }: Sent): void => {
     const tookMs = performance.now() - startMs;
-    const isLetDown = !isAcknowledged || tookMs > waitMaxMs;
-    const error = isLetDown ? `${id} was not there for ${Math.round(tookMs)} ms` : undefined;
+    const hasFailed = !isAcknowledged || tookMs > waitMaxMs;
+    const error = hasFailed ? `${id} was not there for ${Math.round(tookMs)} ms` : undefined;
     context.record({ client: by, startMs, error });
   };
   const talks = await Promise.all(

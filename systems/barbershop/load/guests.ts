@@ -1,4 +1,5 @@
-import { HoldfastError } from 'holdfast/std';
+import type { SignedIn } from '../demo/guest.ts';
+import { send } from '../demo/request.ts';
 
 /** A signed-in user who sends requests through the gateway. */
 export interface Guest {
@@ -19,69 +20,51 @@ export const behind = (gateway: string): Places => ({
   chat: `${gateway}/chat`,
 });
 
-type Fields = Readonly<Record<string, unknown>>;
-
 /** Temporary accounts and chats. */
 export class Guests {
-  readonly #places: Places;
+  readonly #authen: string;
+  readonly #chat: string;
 
-  constructor(places: Places) {
-    this.#places = places;
+  constructor({ authen, chat }: Places) {
+    this.#authen = authen;
+    this.#chat = chat;
   }
 
   async join(username: string, type: 'customer' | 'employee'): Promise<Guest> {
     const account = { username, password: `the word of ${username}` };
     const names = { first_name: 'Drill', last_name: type, user_type: type };
-    await this.#request('POST', 'authen', '/authen/signup', {}, { ...account, ...names });
-    const { user_id: id, token } = await this.#request('POST', 'authen', '/authen/signin', {}, account);
-    return { id: Number(id), name: username, headers: { authorization: `Bearer ${token}` } };
+    await send(this.#authen, 'POST', '/authen/signup', { ...account, ...names });
+    const user = await send<SignedIn>(this.#authen, 'POST', '/authen/signin', account);
+    return { id: user.user_id, name: username, headers: { authorization: `Bearer ${user.token}` } };
   }
 
   /** Starts a chat between the two users and resolves to its WebSocket URL. */
-  async startChat(customer: Guest, employee: Guest): Promise<string> {
+  async startChat({ headers }: Guest, employee: Guest): Promise<string> {
     const path = `/chats/start?employee_id=${employee.id}`;
-    return String((await this.#request('POST', 'chat', path, customer.headers)).connect_url);
+    return (await send<{ connect_url: string }>(this.#chat, 'POST', path, undefined, headers)).connect_url;
   }
 
-  async rate(customer: Guest, employee: Guest, rating: number): Promise<void> {
+  async rate({ headers }: Guest, employee: Guest, rating: number): Promise<void> {
     const path = `/users/patch/rating?user_id=${employee.id}&new_rating=${rating}`;
-    await this.#request('PATCH', 'authen', path, customer.headers);
+    await send(this.#authen, 'PATCH', path, undefined, headers);
   }
 
   async ratingOf({ id }: Guest): Promise<number> {
-    const listed = await this.#request('GET', 'authen', `/users/list/employee?after=${id - 1}`, {});
-    return Number((listed as unknown as readonly Fields[]).find((each) => each.id === id)?.rating);
+    const path = `/users/list/employee?after=${id - 1}`;
+    const listed = await send<{ id: number; rating: string }[]>(this.#authen, 'GET', path);
+    return Number(listed.find((each) => each.id === id)?.rating);
   }
 
   /** Lists a user's chats, which makes chat use its user cache. */
   async viewChats({ headers }: Guest): Promise<void> {
-    await this.#request('GET', 'chat', '/chats/overview', headers);
+    await send(this.#chat, 'GET', '/chats/overview', undefined, headers);
   }
 
   /** Deletes a user, and with it the user's chats. */
   async leave({ id, headers }: Guest): Promise<void> {
-    const chats = (await this.#request(
-      'GET',
-      'chat',
-      '/chats/list/my',
-      headers,
-    )) as unknown as readonly Fields[];
-    for (const chat of chats) await this.#request('DELETE', 'chat', `/chats/delete/${chat.id}`, headers);
-    await this.#request('DELETE', 'authen', `/users/delete/${id}`, headers);
-  }
-
-  async #request(
-    method: string,
-    service: keyof Places,
-    path: string,
-    headers: Guest['headers'],
-    body?: Fields,
-  ): Promise<Fields> {
-    const url = this.#places[service] + path;
-    const sent = body === undefined ? {} : { body: JSON.stringify(body) };
-    const response = await fetch(url, { method, headers, ...sent });
-    const text = await response.text();
-    if (response.ok) return text === '' ? {} : (JSON.parse(text) as Fields);
-    throw new HoldfastError('unavailable', `${method} ${url} returned status ${response.status} ${text}`);
+    const chats = await send<{ id: number }[]>(this.#chat, 'GET', '/chats/list/my', undefined, headers);
+    for (const chat of chats)
+      await send(this.#chat, 'DELETE', `/chats/delete/${chat.id}`, undefined, headers);
+    await send(this.#authen, 'DELETE', `/users/delete/${id}`, undefined, headers);
   }
 }

@@ -2,14 +2,14 @@ import { setTimeout } from 'node:timers/promises';
 import type { Chatter } from './chatter.ts';
 
 /** The maximum delay before a reconnect, which doubles after each failure. */
-const comeBackMs = 50;
-const comeBackMsMax = 2_000;
+const reconnectMs = 50;
+const reconnectMsMax = 2_000;
 
 /** Sends a number of messages, retrying each across reconnects until it is acknowledged. */
 export class Persistent {
   readonly #next: (seq: number) => Chatter;
   readonly heard: Chatter[] = [];
-  #inVain = 0;
+  #failures = 0;
   #givenUp: Error | undefined;
 
   constructor(first: Chatter, next: (seq: number) => Chatter) {
@@ -31,24 +31,24 @@ export class Persistent {
   /** Resends `id` until it is acknowledged, and so stored once. Resolves to its position in the chat. */
   async sayOnce(id: string, timeoutMs?: number): Promise<number> {
     for (;;) {
-      const now = this.heard.at(-1) as Chatter;
-      await Promise.race([now.opened, now.closed]);
-      if (now.socket.readyState === now.socket.OPEN) now.say(`${id}.`, id);
-      const receipt = await now.hears(`${id}.`, timeoutMs).catch(() => undefined);
+      const chatter = this.heard.at(-1) as Chatter;
+      await Promise.race([chatter.opened, chatter.closed]);
+      if (chatter.socket.readyState === chatter.socket.OPEN) chatter.say(`${id}.`, id);
+      const receipt = await chatter.hears(`${id}.`, timeoutMs).catch(() => undefined);
       if (receipt?.seq !== undefined) return receipt.seq;
       // An instance that hangs would never close it.
-      now.socket.terminate();
-      await now.closed;
-      await this.#comeBack();
+      chatter.socket.terminate();
+      await chatter.closed;
+      await this.#reconnect();
     }
   }
 
   /** Receives all messages up to this one, across reconnects. */
   async hearsUpTo(seq: number): Promise<void> {
     while ((this.messages.at(-1)?.seq ?? 0) < seq) {
-      const now = this.heard.at(-1) as Chatter;
-      const end = await Promise.race([now.closed, now.reaches(seq)]);
-      if (end !== undefined) await this.#comeBack();
+      const chatter = this.heard.at(-1) as Chatter;
+      const end = await Promise.race([chatter.closed, chatter.reaches(seq)]);
+      if (end !== undefined) await this.#reconnect();
     }
   }
 
@@ -59,10 +59,10 @@ export class Persistent {
   }
 
   /** Many clients that reconnect at once must not keep a restarting server from becoming ready. */
-  async #comeBack(): Promise<void> {
-    const wasIn = this.heard.at(-1)?.heard.some(({ type }) => type === 'chat_message');
-    this.#inVain = wasIn === true ? 0 : this.#inVain + 1;
-    await setTimeout(Math.random() * Math.min(comeBackMsMax, comeBackMs * 2 ** this.#inVain));
+  async #reconnect(): Promise<void> {
+    const hadJoined = this.heard.at(-1)?.heard.some(({ type }) => type === 'chat_message');
+    this.#failures = hadJoined === true ? 0 : this.#failures + 1;
+    await setTimeout(Math.random() * Math.min(reconnectMsMax, reconnectMs * 2 ** this.#failures));
     if (this.#givenUp !== undefined) throw this.#givenUp;
     const next = this.#next(this.messages.at(-1)?.seq ?? 0);
     this.heard.push(next);

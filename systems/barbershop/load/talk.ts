@@ -66,14 +66,14 @@ export class Talk {
     };
     const timer = globalThis.setTimeout(giveUp, withinMs);
     try {
-      return await this.#hearOut();
+      return await this.#receiveAll();
     } finally {
       clearTimeout(timer);
       giveUp();
     }
   }
 
-  async #hearOut(): Promise<Flaws> {
+  async #receiveAll(): Promise<Flaws> {
     this.#isOver = true;
     await this.#running;
     const members = this.#speakers.map(({ persistent }) => persistent);
