@@ -1,8 +1,8 @@
 import { must, Prng } from 'holdfast/std';
-import type { ClientHistory } from './history.ts';
+import type { ClientHistory, Exchange } from './history.ts';
 import type { Pacer } from './pacer.ts';
 import { Samples } from './samples.ts';
-import type { Order, StoreClient } from './store-client.ts';
+import type { Order, Reply, StoreClient } from './store-client.ts';
 
 export interface PartOptions {
   readonly store: StoreClient;
@@ -15,7 +15,8 @@ export interface PartOptions {
   readonly seed: number;
   readonly pace: Pacer;
   readonly clientHistory: ClientHistory;
-  readonly interrupted: AbortSignal;
+  /** Stops the clients from reading back their orders. */
+  readonly interrupted?: AbortSignal;
 }
 
 export interface Measured {
@@ -29,69 +30,40 @@ export interface Measured {
 /** Runs all clients concurrently. Each visits the store, and finally reads back its orders. */
 export async function sendCustomers(options: PartOptions): Promise<Measured> {
   const measured = { lookups: new Samples(), orders: new Samples(), queries: new Samples(), soldOut: 0 };
-  await Promise.all(
-    Array.from({ length: options.clients }, (_, index) => {
-      const prng = new Prng(options.seed + index);
-      return new Customer(`client ${index + 1}`, prng, options, measured).run();
-    }),
-  );
+  await Promise.all(Array.from({ length: options.clients }, (_, at) => runCustomer(at, options, measured)));
   return measured;
 }
 
-class Customer {
-  readonly #name: string;
-  readonly #prng: Prng;
-  readonly #options: PartOptions;
-  readonly #measured: Measured;
-  readonly #orders: Order[] = [];
+async function runCustomer(index: number, options: PartOptions, measured: Measured): Promise<void> {
+  const { store, toys, chance, quantity, pace, clientHistory, interrupted } = options;
+  const client = `client ${index + 1}`;
+  const prng = new Prng(options.seed + index);
+  const orders: Order[] = [];
 
-  constructor(name: string, prng: Prng, options: PartOptions, measured: Measured) {
-    this.#name = name;
-    this.#prng = prng;
-    this.#options = options;
-    this.#measured = measured;
-  }
-
-  async run(): Promise<void> {
-    const { pace, interrupted } = this.#options;
-    for (let startMs = await pace.next(); startMs !== undefined; startMs = await pace.next()) {
-      await this.#visit(startMs);
-    }
-    for (const order of this.#orders) {
-      if (interrupted.aborted) return;
-      await this.#readBack(order);
-    }
-  }
-
-  async #visit(startMs: number): Promise<void> {
-    const { store, toys, chance, clientHistory } = this.#options;
-    const toy = must(toys[this.#prng.below(toys.length)], 'a toy');
+  /** Sends a request and samples its latency, which counts from `dueMs` if it was scheduled. */
+  async function timed<Data>(samples: Samples, send: () => Promise<Reply<Data>>, dueMs?: number) {
     const callMs = performance.now();
-    const reply = await store.lookUp(toy);
+    const reply = await send();
     const returnMs = performance.now();
-    this.#measured.lookups.add(startMs, returnMs - startMs);
-    clientHistory.lookedUp({ client: this.#name, callMs, returnMs }, toy, reply);
-    if (reply.data === undefined) return;
-    if (reply.data.quantity === 0) this.#measured.soldOut += 1;
-    else if (this.#prng.chance(chance)) await this.#order(toy);
+    const startMs = dueMs ?? callMs;
+    samples.add(startMs, returnMs - startMs);
+    return { client, callMs, returnMs, reply } satisfies Exchange<Data>;
   }
 
-  async #order(toy: string): Promise<void> {
-    const { store, clientHistory, quantity } = this.#options;
-    const callMs = performance.now();
-    const reply = await store.order(toy, quantity);
-    const returnMs = performance.now();
-    this.#measured.orders.add(callMs, returnMs - callMs);
-    clientHistory.ordered({ client: this.#name, callMs, returnMs }, { name: toy, quantity }, reply);
-    if (reply.data === undefined) return;
-    this.#orders.push({ number: reply.data.order_number, name: toy, quantity });
+  for (let dueMs = await pace.next(); dueMs !== undefined; dueMs = await pace.next()) {
+    const name = must(toys[prng.below(toys.length)], 'a toy');
+    const lookup = await timed(measured.lookups, () => store.lookUp(name), dueMs);
+    clientHistory.lookedUp(name, lookup);
+    const left = lookup.reply.data?.quantity;
+    if (left === 0) measured.soldOut += 1;
+    if (left === undefined || left === 0 || !prng.chance(chance)) continue;
+    const purchase = await timed(measured.orders, () => store.order(name, quantity));
+    clientHistory.ordered({ name, quantity }, purchase);
+    const number = purchase.reply.data?.order_number;
+    if (number !== undefined) orders.push({ number, name, quantity });
   }
-
-  async #readBack(order: Order): Promise<void> {
-    const callMs = performance.now();
-    const reply = await this.#options.store.query(order.number);
-    const returnMs = performance.now();
-    this.#measured.queries.add(callMs, returnMs - callMs);
-    this.#options.clientHistory.queried({ client: this.#name, callMs, returnMs }, order, reply);
+  for (const order of orders) {
+    if (interrupted?.aborted) return;
+    clientHistory.queried(order, await timed(measured.queries, () => store.query(order.number)));
   }
 }

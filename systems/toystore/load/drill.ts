@@ -1,12 +1,12 @@
+import { HoldfastError } from 'holdfast';
 import { checkLog, type FinalLog } from 'holdfast/checkers';
-import { describeError, HoldfastError } from 'holdfast/std';
-import type { Check, Clients, DrillContext, RunningInstance } from 'holdfast/topology';
+import type { Check, Clients, DrillContext } from 'holdfast/topology';
 import { sendCustomers } from './customers.ts';
 import { ClientHistory } from './history.ts';
 import { limits } from './limits.ts';
 import { Pacer } from './pacer.ts';
 import { countOrders, finalLogs } from './replicas.ts';
-import { stockProblems } from './stock.ts';
+import { checkStock } from './stock.ts';
 import { StoreClient } from './store-client.ts';
 
 /** Starts customers who look up toys, buy after half of the lookups, and finally read back their orders. */
@@ -20,7 +20,6 @@ export async function startClients(context: DrillContext): Promise<Clients> {
     throw new HoldfastError('unavailable', `The toy store did not list its toys: ${problem}`);
   const leaving = new AbortController();
   const clientHistory = new ClientHistory(context.record);
-  const startMs = performance.now();
   const customers = sendCustomers({
     store,
     toys: toys.map(({ name }) => name),
@@ -28,16 +27,8 @@ export async function startClients(context: DrillContext): Promise<Clients> {
     chance: 0.5,
     quantity: limits.drillQuantity,
     seed: Date.now(),
-    pace: new Pacer({
-      startMs,
-      visitsMax: undefined,
-      endMs: undefined,
-      rate: limits.drillRate,
-      interrupted: leaving.signal,
-    }),
+    pace: new Pacer({ startMs: performance.now(), rate: limits.drillRate, interrupted: leaving.signal }),
     clientHistory,
-    // A client that stops still reads back its orders.
-    interrupted: new AbortController().signal,
   });
   return {
     async stop() {
@@ -47,19 +38,9 @@ export async function startClients(context: DrillContext): Promise<Clients> {
     },
     async check() {
       const checks = logChecks(clientHistory, await finalLogs(replicas), firstNumber);
-      return [...checks, await stockCheck(context, replicas)];
+      return [...checks, await checkStock(context, replicas)];
     },
   };
-}
-
-/** The log's checks remain valid even if the catalog does not respond. */
-async function stockCheck(context: DrillContext, replicas: readonly RunningInstance[]): Promise<Check> {
-  const name = 'stock-adds-up';
-  try {
-    return { name, counterExample: await stockProblems(context, replicas) };
-  } catch (error) {
-    return { name, notJudged: describeError(error) };
-  }
 }
 
 /** Whether a visitor of the shop placed this order during the drill. */

@@ -1,10 +1,5 @@
 import type { Dispatcher } from 'undici';
 
-export interface StoreResponse {
-  readonly status: number;
-  readonly text: string;
-}
-
 /**
  * Sends one request and reads the whole response. It costs a third less than `request` with its streams,
  * which matters because the load generator shares a machine with the system.
@@ -12,7 +7,7 @@ export interface StoreResponse {
 export function exchange(
   dispatcher: Dispatcher,
   request: Dispatcher.DispatchOptions,
-): Promise<StoreResponse> {
+): Promise<{ status: number; text: string }> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let status = 0;

@@ -7,7 +7,8 @@ import { startUncached } from './uncached-front-end.ts';
 export interface FrontEnd {
   readonly cache: Cache;
   readonly address: string;
-  stop(): Promise<void>;
+  /** Only a front end that the load has started can be stopped. */
+  stop?(): Promise<void>;
 }
 
 /**
@@ -15,13 +16,10 @@ export interface FrontEnd {
  * manually is used as it is.
  */
 export async function frontEndsFor(context: LoadContext, settings: Settings): Promise<readonly FrontEnd[]> {
-  const existing = (cache: Cache, address: string): FrontEnd => ({ cache, address, stop: async () => {} });
-  if (settings.frontEnd !== undefined) return [existing('as it is', settings.frontEnd)];
+  if (settings.frontEnd !== undefined) return [{ cache: 'as it is', address: settings.frontEnd }];
   const address = context.addressOf('toystore');
-  if (!context.running) return [existing('as it is', address)];
+  if (!context.running) return [{ cache: 'as it is', address }];
   return Promise.all(
-    settings.caches.map(async (cache) =>
-      cache === 'on' ? existing('on', address) : { cache, ...(await startUncached(context)) },
-    ),
+    settings.caches.map((cache) => (cache === 'on' ? { cache, address } : startUncached(context))),
   );
 }

@@ -1,30 +1,24 @@
 import type { Append, NumberRead } from 'holdfast/checkers';
+import type { DrillContext } from 'holdfast/topology';
 import { limits } from './limits.ts';
-import type { Order, Reply, Toy } from './store-client.ts';
+import type { Order, Reply } from './store-client.ts';
 
 /** Formats an order as the log checker sees it, such as `1 Tux`. */
 export function contentOf({ name, quantity }: Omit<Order, 'number'>): string {
   return `${quantity} ${name}`;
 }
 
-/** An error or a wrong result that a client saw. */
-export interface Complaint {
-  readonly atMs: number;
-  readonly text: string;
-}
-
-interface ClientRequest {
+/** A client's request and its response. */
+export interface Exchange<Data = unknown> {
   readonly client: string;
   readonly callMs: number;
   readonly returnMs: number;
+  readonly reply: Reply<Data>;
 }
-
-/** Called for every request of a client. `error` says why it failed. */
-export type OnRequest = (request: { client: string; startMs: number; error?: string | undefined }) => void;
 
 /** Records the clients' requests and responses for the log checker, and their errors. */
 export class ClientHistory {
-  readonly #onRequest: OnRequest;
+  readonly #record: DrillContext['record'];
   readonly appends: Append[] = [];
   readonly reads: NumberRead[] = [];
   /** Error responses and broken connections. */
@@ -32,74 +26,67 @@ export class ClientHistory {
   /** Orders that read back as something else, or not at all. */
   readonly mismatches = new Violations();
 
-  constructor(onRequest: OnRequest = () => {}) {
-    this.#onRequest = onRequest;
+  constructor(record: DrillContext['record'] = () => {}) {
+    this.#record = record;
   }
 
-  lookedUp(request: ClientRequest, toy: string, { data, problem }: Reply<Toy>): void {
-    if (data === undefined) this.#failed(request, `look ${toy} up`, problem);
-    else this.#served(request);
+  lookedUp(toy: string, exchange: Exchange): void {
+    if (exchange.reply.data === undefined) this.#failed(exchange, `look ${toy} up`);
+    else this.#served(exchange);
   }
 
-  ordered(
-    requested: ClientRequest,
-    wish: Omit<Order, 'number'>,
-    reply: Reply<{ readonly order_number: number }>,
-  ): void {
-    const { client, callMs, returnMs } = rounded(requested);
-    const request = { client, callMs, input: contentOf(wish) };
-    const { status, data, problem } = reply;
-    if (data !== undefined) {
-      this.appends.push({ ...request, answer: { returnMs, output: data.order_number } });
-      this.#served(requested);
-      return;
-    }
+  ordered(purchase: Omit<Order, 'number'>, exchange: Exchange<{ order_number: number }>): void {
+    const { client, callMs, returnMs } = rounded(exchange);
+    const request = { client, callMs, input: contentOf(purchase) };
+    const { status, data, problem } = exchange.reply;
     // The contract guarantees that these requests had no effect.
     const isRefused = status === 400 || status === 404 || status === 503;
-    this.appends.push(isRefused ? { ...request, answer: { returnMs, output: 'failed' } } : request);
+    const output = isRefused ? 'failed' : data?.order_number;
+    this.appends.push(output === undefined ? request : { ...request, answer: { returnMs, output } });
     // Another client may have taken the last one.
-    if (status === 400 && problem.includes('not enough stock')) this.#served(requested);
-    else this.#failed(requested, `order ${wish.name}`, problem);
+    const isSoldOut = status === 400 && problem.includes('not enough stock');
+    if (data !== undefined || isSoldOut) this.#served(exchange);
+    else this.#failed(exchange, `order ${purchase.name}`);
   }
 
-  queried(request: ClientRequest, order: Order, reply: Reply<Order>): void {
-    const { client, callMs, returnMs } = rounded(request);
-    const { status, data, problem } = reply;
+  queried(order: Order, exchange: Exchange<Order>): void {
+    const { client, callMs, returnMs } = rounded(exchange);
+    const { status, data } = exchange.reply;
     const found = data === undefined ? null : contentOf(data);
     if (data === undefined && status !== 404) {
-      this.#failed(request, `read order ${order.number}`, problem);
+      this.#failed(exchange, `read order ${order.number}`);
       return;
     }
-    this.#served(request);
+    this.#served(exchange);
     this.reads.push({ client, callMs, input: order.number, answer: { returnMs, output: found } });
     if (found === contentOf(order) && data?.number === order.number) return;
     const made = `Order ${order.number} of ${client} was ${contentOf(order)}`;
-    const text = `${made} and reads ${found ?? 'not found'}.`;
-    this.mismatches.add({ atMs: returnMs, text });
+    this.mismatches.add(`${made} and reads ${found ?? 'not found'}.`);
   }
 
-  #served({ client, callMs }: ClientRequest): void {
-    this.#onRequest({ client, startMs: callMs });
+  #served({ client, callMs }: Exchange): void {
+    this.#record({ client, startMs: callMs });
   }
 
-  #failed({ client, callMs, returnMs }: ClientRequest, what: string, problem: string): void {
-    this.errors.add({ atMs: returnMs, text: `${client} could not ${what}: ${problem}` });
-    this.#onRequest({ client, startMs: callMs, error: `could not ${what}: ${problem}` });
+  #failed({ client, callMs, reply }: Exchange, what: string): void {
+    const error = `could not ${what}: ${reply.problem}`;
+    this.errors.add(`${client} ${error}`);
+    this.#record({ client, startMs: callMs, error });
   }
 }
 
-/** Counts violations and keeps the first few. */
+/** Counts violations and keeps the messages of the first few. */
 export class Violations {
-  readonly first: Complaint[] = [];
+  readonly first: string[] = [];
   count = 0;
 
-  add(complaint: Complaint): void {
+  add(message: string): void {
     this.count += 1;
-    if (this.first.length < limits.shownMax) this.first.push(complaint);
+    if (this.first.length < limits.shownMax) this.first.push(message);
   }
 }
 
 /** Rounds outwards to hundredths, so that overlapping operations still overlap. */
-function rounded({ client, callMs, returnMs }: ClientRequest): ClientRequest {
+function rounded({ client, callMs, returnMs }: Exchange): Omit<Exchange, 'reply'> {
   return { client, callMs: Math.floor(callMs * 100) / 100, returnMs: Math.ceil(returnMs * 100) / 100 };
 }

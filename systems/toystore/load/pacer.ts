@@ -3,8 +3,8 @@ import { setTimeout } from 'node:timers/promises';
 export interface PaceOptions {
   readonly startMs: number;
   /** Maximum visits of all clients together. Undefined means no limit. */
-  readonly visitsMax: number | undefined;
-  readonly endMs: number | undefined;
+  readonly visitsMax?: number | undefined;
+  readonly endMs?: number | undefined;
   /** Visits per second. If undefined, each starts as soon as its client is free. */
   readonly rate: number | undefined;
   readonly interrupted: AbortSignal;
@@ -13,14 +13,11 @@ export interface PaceOptions {
 /** Schedules the start of visits. All clients share one rate. */
 export class Pacer {
   readonly #options: PaceOptions;
-  #begun = 0;
+  /** The number of visits that have begun. */
+  begun = 0;
 
   constructor(options: PaceOptions) {
     this.#options = options;
-  }
-
-  get begun(): number {
-    return this.#begun;
   }
 
   /**
@@ -30,10 +27,10 @@ export class Pacer {
    */
   async next(): Promise<number | undefined> {
     const { startMs, visitsMax, endMs = Number.POSITIVE_INFINITY, rate, interrupted } = this.#options;
-    if (interrupted.aborted || this.#begun === visitsMax) return undefined;
-    const dueMs = rate === undefined ? performance.now() : startMs + (this.#begun * 1_000) / rate;
+    if (interrupted.aborted || this.begun === visitsMax) return undefined;
+    const dueMs = rate === undefined ? performance.now() : startMs + (this.begun * 1_000) / rate;
     if (dueMs >= endMs) return undefined;
-    this.#begun += 1;
+    this.begun += 1;
     const aheadMs = dueMs - performance.now();
     if (aheadMs <= 0) return dueMs;
     await setTimeout(aheadMs, undefined, { signal: interrupted }).catch(() => {});

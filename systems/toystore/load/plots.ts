@@ -1,32 +1,32 @@
-import type { ChartPanel, ChartRow, LineChart, Timeline, TimelineSeries } from 'holdfast/telemetry';
+import type { ChartPanel, LineChart, Timeline, TimelineSeries } from 'holdfast/telemetry';
 import { limits } from './limits.ts';
-import type { Part, Results } from './results.ts';
-import type { Samples, Summary } from './samples.ts';
+import type { Results } from './results.ts';
 
 const kinds = [
-  { title: 'lookups', of: (part: Part): Samples => part.lookups },
-  { title: 'orders', of: (part: Part): Samples => part.orders },
-  { title: 'order queries', of: (part: Part): Samples => part.queries },
+  { title: 'lookups', key: 'lookups' },
+  { title: 'orders', key: 'orders' },
+  { title: 'order queries', key: 'queries' },
 ] as const;
+type Kind = (typeof kinds)[number];
 
-const figures = [
-  { yLabel: 'average, ms', of: (summary: Summary) => summary.averageMs },
-  { yLabel: 'p50, ms', of: (summary: Summary) => summary.p50Ms },
-  { yLabel: 'p99, ms', of: (summary: Summary) => summary.p99Ms },
+const statistics = [
+  { yLabel: 'average, ms', key: 'averageMs' },
+  { yLabel: 'p50, ms', key: 'p50Ms' },
+  { yLabel: 'p99, ms', key: 'p99Ms' },
 ] as const;
 
 /** Plots latency against the order probability, with and without the cache. */
 export function latencyByChance({ parts }: Results): LineChart {
   const caches = [...new Set(parts.map(({ cache }) => cache))];
   const chances = [...new Set(parts.map(({ chance }) => chance))];
-  const panel = (kind: (typeof kinds)[number], figure: (typeof figures)[number]): ChartPanel => ({
+  const panel = (kind: Kind, statistic: (typeof statistics)[number]): ChartPanel => ({
     title: kind.title,
     xLabel: 'p, the chance of an order after a lookup',
     places: chances.map(String),
     values: caches.map((cache) =>
       chances.map((chance) => {
         const part = parts.find((each) => each.cache === cache && each.chance === chance);
-        return (part && figure.of(kind.of(part).summary)) ?? Number.NaN;
+        return part?.[kind.key].summary[statistic.key] ?? Number.NaN;
       }),
     ),
   });
@@ -35,14 +35,12 @@ export function latencyByChance({ parts }: Results): LineChart {
     description:
       'Average, median and 99th percentile of the latency of lookups, orders and order queries, against ' +
       'the chance that a client orders after a lookup, with the cache of the front end on and off.',
-    rows: figures.map(
-      (figure): ChartRow => ({
-        yLabel: figure.yLabel,
-        series: caches.map((cache) => `cache ${cache}`),
-        hasOneScale: false,
-        panels: kinds.map((kind) => panel(kind, figure)),
-      }),
-    ),
+    rows: statistics.map((statistic) => ({
+      yLabel: statistic.yLabel,
+      series: caches.map((cache) => `cache ${cache}`),
+      hasOneScale: false,
+      panels: kinds.map((kind) => panel(kind, statistic)),
+    })),
   };
 }
 
@@ -50,10 +48,10 @@ export function latencyByChance({ parts }: Results): LineChart {
 export function latencyOverTime({ startMs, parts, kills }: Results): Timeline {
   const durationS = Math.max(0.001, ((parts.at(-1)?.endMs ?? startMs) - startMs) / 1_000);
   const sinceStartS = (ms: number): number => (ms - startMs) / 1_000;
-  const slowest = (name: string, of: (part: Part) => Samples): TimelineSeries => {
+  const slowest = ({ title: name, key }: Kind): TimelineSeries => {
     const highest = new Map<number, number>();
     for (const part of parts) {
-      for (const sample of of(part)) {
+      for (const sample of part[key]) {
         const slot = Math.floor((sinceStartS(sample.startMs) / durationS) * limits.timelinePoints);
         highest.set(slot, Math.max(highest.get(slot) ?? 0, sample.latencyMs));
       }
@@ -73,7 +71,7 @@ export function latencyOverTime({ startMs, parts, kills }: Results): Timeline {
     description: 'The slowest responses of each moment, and when order replicas were killed.',
     yLabel: 'slowest, ms',
     durationS,
-    series: kinds.map(({ title, of }) => slowest(title, of)),
+    series: kinds.map(slowest),
     events: kills.length === 0 ? [] : events,
     sections: parts.map((part) => ({
       startS: sinceStartS(part.startMs),

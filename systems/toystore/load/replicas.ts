@@ -1,35 +1,42 @@
 import { setTimeout } from 'node:timers/promises';
+import { HoldfastError } from 'holdfast';
 import type { FinalLog, LogEntry } from 'holdfast/checkers';
-import { describeError, HoldfastError } from 'holdfast/std';
+import { describeError, jsonOrUndefined } from 'holdfast/std';
 import type { RunningInstance } from 'holdfast/topology';
 import { request } from 'undici';
+import { z } from 'zod';
 import { contentOf } from './history.ts';
 import { limits } from './limits.ts';
-import { fieldsOf, isOrder } from './store-client.ts';
+import { Order } from './store-client.ts';
+
+const Leader = z.object({ leader_id: z.number() });
+const LastNumber = z.object({ order_number: z.number() });
+const Page = z.object({ orders: z.array(Order) });
 
 /** Queries a replica's read-only API. Throws `unavailable`. */
-async function call({ name, address }: RunningInstance, path: string): Promise<unknown> {
-  const timeoutMs = limits.replicaTimeoutMs;
+async function query<Body>(replica: RunningInstance, path: string, schema: z.ZodType<Body>): Promise<Body> {
   try {
-    const signal = AbortSignal.timeout(timeoutMs);
-    const response = await request(`${address}${path}`, { signal });
+    const signal = AbortSignal.timeout(limits.replicaTimeoutMs);
+    const response = await request(`${replica.address}${path}`, { signal });
     const text = await response.body.text();
-    if (response.statusCode === 200) return JSON.parse(text);
+    const { data } = schema.safeParse(jsonOrUndefined(text));
+    if (response.statusCode === 200 && data !== undefined) return data;
     throw new Error(`${response.statusCode} ${text.slice(0, 200)}`);
   } catch (cause) {
-    throw new HoldfastError('unavailable', `${name} does not say ${path} (${describeError(cause)}).`, {
-      cause,
-    });
+    const message = `${replica.name} gave no valid response to ${path} (${describeError(cause)}).`;
+    throw new HoldfastError('unavailable', message, { cause });
   }
+}
+
+/** Returns undefined if the replica is down or knows no leader. */
+async function leaderIdAt(replica: RunningInstance): Promise<number | undefined> {
+  return (await query(replica, '/leader', Leader).catch(() => undefined))?.leader_id;
 }
 
 /** Returns the leader that the replicas report, or undefined while there is none. */
 export async function leaderOf(replicas: readonly RunningInstance[]): Promise<RunningInstance | undefined> {
   for (const replica of replicas) {
-    const id = await call(replica, '/leader').then(
-      (body) => fieldsOf(body).leader_id,
-      () => undefined,
-    );
+    const id = await leaderIdAt(replica);
     const leader = replicas.find(({ name }) => name.endsWith(`-${id}`));
     if (leader !== undefined) return leader;
   }
@@ -38,18 +45,13 @@ export async function leaderOf(replicas: readonly RunningInstance[]): Promise<Ru
 
 /** Whether the replica is up and connected to its peers. */
 export async function takesPart(replica: RunningInstance): Promise<boolean> {
-  return call(replica, '/leader').then(
-    (body) => typeof fieldsOf(body).leader_id === 'number',
-    () => false,
-  );
+  return (await leaderIdAt(replica)) !== undefined;
 }
 
 /** Returns the highest order count among the replicas. */
 export async function countOrders(replicas: readonly RunningInstance[]): Promise<number> {
-  const last = await Promise.all(
-    replicas.map(async (each) => Number(fieldsOf(await call(each, '/get_last_order_number')).order_number)),
-  );
-  return Math.max(-1, ...last) + 1;
+  const last = await Promise.all(replicas.map((each) => query(each, '/get_last_order_number', LastNumber)));
+  return Math.max(-1, ...last.map(({ order_number }) => order_number)) + 1;
 }
 
 /**
@@ -86,10 +88,7 @@ async function logOf(replica: RunningInstance): Promise<FinalLog> {
   const entries: LogEntry[] = [];
   for (;;) {
     const last = entries.at(-1)?.number ?? -1;
-    const { orders } = fieldsOf(await call(replica, `/get_missed_orders/${last}`));
-    if (!Array.isArray(orders) || !orders.every(isOrder)) {
-      throw new HoldfastError('internal', `${replica.name} does not list its orders as it should.`);
-    }
+    const { orders } = await query(replica, `/get_missed_orders/${last}`, Page);
     if (orders.length === 0) return { replica: replica.name, entries };
     for (const order of orders) entries.push({ number: order.number, content: contentOf(order) });
   }

@@ -51,9 +51,9 @@ export function metricsOf(results: Results, at: Date): unknown {
     })),
     kills: kills.map(({ atMs, instance, wasLeader }) => ({ atS: sinceStartS(atMs), instance, wasLeader })),
     errors: errors.count,
-    firstErrors: errors.first.map(({ text }) => text),
+    firstErrors: errors.first,
     mismatches: mismatches.count,
-    firstMismatches: mismatches.first.map(({ text }) => text),
+    firstMismatches: mismatches.first,
     violation: violation ?? null,
     replicasCompared: replicas,
   };

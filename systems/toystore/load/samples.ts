@@ -2,45 +2,36 @@
 export class Samples {
   #startsMs = new Float64Array(1_024);
   #latenciesMs = new Float64Array(1_024);
-  #count = 0;
-
-  get count(): number {
-    return this.#count;
-  }
+  count = 0;
 
   add(startMs: number, latencyMs: number): void {
-    if (this.#count === this.#startsMs.length) {
+    if (this.count === this.#startsMs.length) {
       this.#startsMs = doubled(this.#startsMs);
       this.#latenciesMs = doubled(this.#latenciesMs);
     }
-    this.#startsMs[this.#count] = startMs;
-    this.#latenciesMs[this.#count] = latencyMs;
-    this.#count += 1;
+    this.#startsMs[this.count] = startMs;
+    this.#latenciesMs[this.count] = latencyMs;
+    this.count += 1;
   }
 
   get summary(): Summary {
-    const sorted = this.#latenciesMs.slice(0, this.#count).sort();
+    const sorted = this.#latenciesMs.slice(0, this.count).sort();
     // The nearest-rank percentile.
     const rank = (share: number): number | null => sorted[Math.ceil(share * sorted.length) - 1] ?? null;
     return {
-      count: this.#count,
-      averageMs: this.#count === 0 ? null : sorted.reduce((sum, each) => sum + each, 0) / this.#count,
+      count: this.count,
+      averageMs: this.count === 0 ? null : sorted.reduce((sum, each) => sum + each, 0) / this.count,
       p50Ms: rank(0.5),
       p99Ms: rank(0.99),
       maxMs: rank(1),
     };
   }
 
-  *[Symbol.iterator](): Iterator<Sample> {
-    for (let index = 0; index < this.#count; index++) {
+  *[Symbol.iterator](): Iterator<{ startMs: number; latencyMs: number }> {
+    for (let index = 0; index < this.count; index++) {
       yield { startMs: this.#startsMs[index] ?? 0, latencyMs: this.#latenciesMs[index] ?? 0 };
     }
   }
-}
-
-export interface Sample {
-  readonly startMs: number;
-  readonly latencyMs: number;
 }
 
 /** Latency statistics. They are null if nothing was measured, because JSON has no NaN. */

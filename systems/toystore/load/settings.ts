@@ -1,4 +1,4 @@
-import { HoldfastError } from 'holdfast/std';
+import { HoldfastError } from 'holdfast';
 import type { LoadContext } from 'holdfast/topology';
 import { limits } from './limits.ts';
 

@@ -1,21 +1,30 @@
 import { setTimeout } from 'node:timers/promises';
 import type { LogEntry } from 'holdfast/checkers';
 import { keyHeaders } from 'holdfast/service';
-import { HoldfastError } from 'holdfast/std';
-import type { CommandContext, RunningInstance } from 'holdfast/topology';
+import { describeError } from 'holdfast/std';
+import type { Check, CommandContext, RunningInstance } from 'holdfast/topology';
 import { request } from 'undici';
 import { limits } from './limits.ts';
 import { countOrders, finalLogs } from './replicas.ts';
-import { fieldsOf } from './store-client.ts';
 
-/**
- * Checks that the stock taken from the catalog equals the orders. An abandoned order's stock may still be
- * awaiting release, so this waits up to a timeout. Throws `unavailable` if they cannot be compared.
- */
-export async function stockProblems(
+/** Checks that the stock taken from the catalog equals the orders, if the two can be compared. */
+export async function checkStock(
   context: CommandContext,
   replicas: readonly RunningInstance[],
-): Promise<readonly string[]> {
+): Promise<Check> {
+  const name = 'stock-adds-up';
+  try {
+    return { name, counterExample: await stockProblems(context, replicas) };
+  } catch (error) {
+    return { name, notJudged: describeError(error) };
+  }
+}
+
+/** An abandoned order's stock may still be awaiting release, so this waits up to a timeout. */
+async function stockProblems(
+  context: CommandContext,
+  replicas: readonly RunningInstance[],
+): Promise<string[]> {
   const startMs = performance.now();
   for (;;) {
     const count = await countOrders(replicas);
@@ -25,16 +34,13 @@ export async function stockProblems(
     if (problems.length === 0) return problems;
     if (performance.now() - startMs > limits.settleMaxMs) {
       if ((await countOrders(replicas)) === count) return problems;
-      throw new HoldfastError(
-        'unavailable',
-        'Another client bought all the time, so the stock was never at rest.',
-      );
+      throw new Error('Another client bought all the time, so the stock was never at rest.');
     }
     await setTimeout(limits.pollMs);
   }
 }
 
-function differences(accounts: readonly Account[], orders: readonly LogEntry[]): readonly string[] {
+function differences(accounts: readonly Account[], orders: readonly LogEntry[]): string[] {
   const sold = new Map<string, number>();
   for (const { content } of orders) {
     const [quantity = '', name] = content.split(/ (.*)/s, 2);
@@ -57,9 +63,6 @@ async function ledger({ addressOf, clusterKey }: CommandContext): Promise<readon
   const signal = AbortSignal.timeout(limits.replicaTimeoutMs);
   const response = await request(`${addressOf('toystore-catalog')}/ledger`, { headers, signal });
   const text = await response.body.text();
-  if (response.statusCode === 200) return fieldsOf(JSON.parse(text)).data as readonly Account[];
-  throw new HoldfastError(
-    'unavailable',
-    `The catalog did not return its ledger (${response.statusCode} ${text}).`,
-  );
+  if (response.statusCode === 200) return (JSON.parse(text) as { data: Account[] }).data;
+  throw new Error(`The catalog did not return its ledger (${response.statusCode} ${text}).`);
 }

@@ -1,22 +1,21 @@
-import { Pool } from 'undici';
+import { jsonOrUndefined } from 'holdfast/std';
+import { type Dispatcher, Pool } from 'undici';
+import { z } from 'zod';
 import { exchange } from './exchange.ts';
 import { limits } from './limits.ts';
 
-export interface Toy {
-  readonly name: string;
-  readonly quantity: number;
-}
+const Count = z.int().nonnegative();
+const Toy = z.object({ name: z.string(), quantity: Count });
+const Toys = z.array(Toy);
+const Receipt = z.object({ order_number: Count });
+export const Order = z.object({ number: Count, name: z.string(), quantity: Count });
 
-export interface Order {
-  readonly number: number;
-  readonly name: string;
-  readonly quantity: number;
-}
+export type Order = z.infer<typeof Order>;
 
 /** A response. Without a status it is unknown whether the request was executed. */
 export interface Reply<Data> {
   readonly status: number | undefined;
-  /** Undefined unless the status is 200 and the body what the contract says. */
+  /** Undefined unless the status is 200 and the body is what the contract says. */
   readonly data: Data | undefined;
   /** The error message, for users. */
   readonly problem: string;
@@ -35,22 +34,23 @@ export class StoreClient {
     });
   }
 
-  toys(): Promise<Reply<readonly Toy[]>> {
-    return this.#call('GET', '/products', (data) => Array.isArray(data) && data.every(isToy));
+  toys(): Promise<Reply<z.infer<typeof Toys>>> {
+    return this.#call({ method: 'GET', path: '/products' }, Toys);
   }
 
-  lookUp(name: string): Promise<Reply<Toy>> {
+  lookUp(name: string): Promise<Reply<z.infer<typeof Toy>>> {
     const path = `/products/${encodeURIComponent(name)}`;
-    return this.#call('GET', path, (data) => isToy(data) && data.name === name);
+    return this.#call({ method: 'GET', path }, Toy, (toy) => toy.name === name);
   }
 
-  order(name: string, quantity: number): Promise<Reply<{ readonly order_number: number }>> {
+  order(name: string, quantity: number): Promise<Reply<z.infer<typeof Receipt>>> {
+    const headers = { 'content-type': 'application/json' };
     const body = JSON.stringify({ name, quantity });
-    return this.#call('POST', '/orders', (data) => isNumber(fieldsOf(data).order_number), body);
+    return this.#call({ method: 'POST', path: '/orders', headers, body }, Receipt);
   }
 
   query(number: number): Promise<Reply<Order>> {
-    return this.#call('GET', `/orders/${number}`, isOrder);
+    return this.#call({ method: 'GET', path: `/orders/${number}` }, Order);
   }
 
   close(): Promise<void> {
@@ -58,46 +58,18 @@ export class StoreClient {
   }
 
   async #call<Data>(
-    method: 'GET' | 'POST',
-    path: string,
-    isRight: (data: unknown) => boolean,
-    body?: string,
+    request: Dispatcher.DispatchOptions,
+    schema: z.ZodType<Data>,
+    isExpected = (_data: Data) => true,
   ): Promise<Reply<Data>> {
     try {
-      const headers = body === undefined ? {} : { 'content-type': 'application/json' };
-      const { status, text } = await exchange(this.#pool, { method, path, headers, body: body ?? null });
-      const data = dataIn(text);
-      if (status === 200 && isRight(data)) return { status, data: data as Data, problem: '' };
+      const { status, text } = await exchange(this.#pool, request);
+      const { data } = schema.safeParse((jsonOrUndefined(text) as { data?: unknown } | undefined)?.data);
+      if (status === 200 && data !== undefined && isExpected(data)) return { status, data, problem: '' };
       return { status, data: undefined, problem: `${status} ${text.slice(0, 200)}` };
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       return { status: undefined, data: undefined, problem: code ?? message };
     }
   }
-}
-
-function dataIn(text: string): unknown {
-  try {
-    return fieldsOf(JSON.parse(text)).data;
-  } catch {
-    return undefined;
-  }
-}
-
-export function isOrder(value: unknown): value is Order {
-  const { number, name, quantity } = fieldsOf(value);
-  return isNumber(number) && typeof name === 'string' && isNumber(quantity);
-}
-
-function isToy(value: unknown): value is Toy {
-  const { name, quantity } = fieldsOf(value);
-  return typeof name === 'string' && isNumber(quantity);
-}
-
-function isNumber(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
-}
-
-export function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
 }

@@ -1,3 +1,4 @@
+import type { Violations } from './history.ts';
 import { isFine, type Part, type Results } from './results.ts';
 import type { Summary } from './samples.ts';
 
@@ -57,14 +58,11 @@ export function verdict(results: Results): readonly string[] {
     if (numbered > 0) lines.push(`${counted(numbered, 'order reads', 'orders read')} back as made.`);
     if (replicas > 0) lines.push(`The ${replicas} replicas hold the same orders, once each, in order.`);
   }
-  for (const [what, { first, count }] of [
-    ['error', errors],
-    ['mismatch', mismatches],
-  ] as const) {
-    if (count === 0) continue;
-    lines.push(`${counted(count, what, what === 'error' ? 'errors' : 'mismatches')}, the first of them:`);
-    lines.push(...first.map(({ text }) => `  ${text}`));
-  }
+  const list = ({ first, count }: Violations, one: string, many: string): void => {
+    if (count > 0) lines.push(`${counted(count, one, many)}, the first of them:`, ...indented(first));
+  };
+  list(errors, 'error', 'errors');
+  list(mismatches, 'mismatch', 'mismatches');
   if (violation !== undefined) lines.push('The log of the orders is wrong:', ...indented(violation.lines));
   return lines;
 }

@@ -1,20 +1,16 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { HoldfastError } from 'holdfast/std';
+import { HoldfastError } from 'holdfast';
 import type { LoadContext } from 'holdfast/topology';
+import type { FrontEnd } from './front-ends.ts';
 import { limits } from './limits.ts';
-
-export interface StartedFrontEnd {
-  readonly address: string;
-  stop(): Promise<void>;
-}
 
 /**
  * Starts a second front end without a cache, for comparison. It is not registered, so no other client finds
  * it, and it exits with this process, however that ends.
  */
-export async function startUncached(context: LoadContext): Promise<StartedFrontEnd> {
+export async function startUncached(context: LoadContext): Promise<FrontEnd> {
   const catalog = new URL(context.addressOf('toystore-catalog'));
   const orders = context.addressesOf('toystore-order').map((address) => new URL(address));
   const replicas = orders.flatMap(({ hostname, port }, index) => [
@@ -32,6 +28,7 @@ export async function startUncached(context: LoadContext): Promise<StartedFrontE
   });
   const port = await readyPort(child);
   return {
+    cache: 'off',
     address: `http://127.0.0.1:${port}`,
     async stop() {
       if (child.exitCode !== null || child.signalCode !== null) return;
