@@ -1,5 +1,7 @@
 import { type VariablesOf, variable } from 'holdfast/service';
 
+export const catalogService = 'toystore-catalog';
+
 const host = variable.host().optional();
 const port = variable.integer(1, 65_535).optional();
 
@@ -35,7 +37,7 @@ export interface OrderAddress {
   readonly address: string;
 }
 
-/** The three order replicas. What is not set has its default. */
+/** Returns the three order replicas, with defaults for the hosts and ports that are not set. */
 export function orderAddresses(env: Given): readonly OrderAddress[] {
   return ([1, 2, 3] as const).map((id) => {
     const port = env[`ORDER_PORT_${id}`] ?? defaultPorts.firstOrder + id - 1;

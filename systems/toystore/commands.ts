@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { CommandContext, SystemCommand, SystemLoad } from 'holdfast/topology';
+import type { Order, Product } from './front-end/contract.ts';
 import { options } from './load/settings.ts';
 
 /** `holdfast toystore toys`: the catalog as customers see it. */
@@ -10,16 +11,10 @@ export const toys: SystemCommand = {
   async run(context) {
     const [name, ...rest] = context.args;
     if (rest.length > 0) return misused(context, 'toys [name]');
-    const data = await call(
-      context,
-      name === undefined ? '/products' : `/products/${encodeURIComponent(name)}`,
-    );
+    const path = name === undefined ? '/products' : `/products/${encodeURIComponent(name)}`;
+    const data = await call<Product | Product[]>(context, path);
     if (data === undefined) return 1;
-    const found = (Array.isArray(data) ? data : [data]) as {
-      name: string;
-      price: number;
-      quantity: number;
-    }[];
+    const found = [data].flat();
     const width = Math.max(...found.map((toy) => toy.name.length));
     for (const { name: toy, price, quantity } of found) {
       context.print(
@@ -40,9 +35,12 @@ export const buy: SystemCommand = {
     if (name === undefined || !/^\d{1,9}$/.test(quantity) || rest.length > 0) {
       return misused(context, 'buy <name> [quantity]');
     }
-    const data = await call(context, '/orders', { name, quantity: Number(quantity) });
+    const data = await call<{ order_number: number }>(context, '/orders', {
+      name,
+      quantity: Number(quantity),
+    });
     if (data === undefined) return 1;
-    const { order_number: number } = data as { order_number: number };
+    const { order_number: number } = data;
     context.print(
       `Order ${number}: ${quantity} ${name}. Look it up with: npx holdfast toystore order ${number}`,
     );
@@ -58,10 +56,9 @@ export const order: SystemCommand = {
   async run(context) {
     const [number = '', ...rest] = context.args;
     if (!/^\d{1,15}$/.test(number) || rest.length > 0) return misused(context, 'order <number>');
-    const data = await call(context, `/orders/${number}`);
+    const data = await call<Order>(context, `/orders/${number}`);
     if (data === undefined) return 1;
-    const { name, quantity } = data as { name: string; quantity: number };
-    context.print(`Order ${number}: ${quantity} ${name}`);
+    context.print(`Order ${number}: ${data.quantity} ${data.name}`);
     return 0;
   },
 };
@@ -79,7 +76,11 @@ function misused(context: CommandContext, usage: string): number {
 }
 
 /** Returns the front end's response. On an error it prints the reason and returns undefined. */
-async function call(context: CommandContext, path: string, body?: unknown): Promise<unknown> {
+async function call<Data>(
+  context: CommandContext,
+  path: string,
+  body?: unknown,
+): Promise<Data | undefined> {
   const address = context.addressOf('toystore');
   // The idempotency key makes every retry the same order.
   const headers = { 'idempotency-key': randomUUID() };
@@ -88,10 +89,7 @@ async function call(context: CommandContext, path: string, body?: unknown): Prom
   const send = async (): Promise<Response> => {
     try {
       // A purchase may wait for a new leader for 10 s.
-      const response = await fetch(`${address}${path}`, {
-        signal: AbortSignal.timeout(15_000),
-        ...purchase,
-      });
+      const response = await fetch(address + path, { ...purchase, signal: AbortSignal.timeout(15_000) });
       if (response.status !== 504) return response;
       throw new Error('no response in time');
     } catch (error) {
@@ -101,9 +99,9 @@ async function call(context: CommandContext, path: string, body?: unknown): Prom
   };
   try {
     const response = await send().catch(send);
-    const answer = (await response.json()) as { data?: unknown; error?: { message: string } };
-    if (response.ok) return answer.data;
-    context.complain(`${answer.error?.message ?? 'no reason given'} (${response.status})`);
+    const { data, error } = (await response.json()) as { data?: Data; error?: { message: string } };
+    if (response.ok) return data;
+    context.complain(`${error?.message ?? 'no reason given'} (${response.status})`);
   } catch (error) {
     const doubt = isSent && body !== undefined ? ' The order may have been placed all the same.' : '';
     const hint = context.running ? '' : ' Nothing runs: start it with `npm start` or `npx holdfast up`.';

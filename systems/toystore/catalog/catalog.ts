@@ -1,11 +1,10 @@
 import type { Host, Timer } from 'holdfast/host';
 import type { Journal } from 'holdfast/journal';
-import { Compactor } from './compactor.ts';
 import type { Entry, RequestId } from './core/entries.ts';
 import type { Decision, Ledger, Order } from './core/ledger.ts';
 import { Stock } from './core/stock.ts';
 import { limits } from './limits.ts';
-import { encodeEntry } from './wire.ts';
+import { encodeEntry, snapshotOf } from './wire.ts';
 
 /** The result that the caller receives. */
 export type StockResult =
@@ -43,7 +42,6 @@ interface Waiting {
  */
 export class Catalog {
   readonly #parts: CatalogParts;
-  readonly #compactor: Compactor | undefined;
   /** The stock that readers see, which excludes entries that are not durable yet. */
   readonly #shown: Stock;
   /** Durable entries that become visible at the end of this turn. */
@@ -54,13 +52,13 @@ export class Catalog {
   #showing: Timer | undefined;
   #timeout: Timer | undefined;
   #restocking: Timer;
+  #snapshotBytes = 0;
+  #snapshotNotBeforeMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
   constructor(parts: CatalogParts) {
     this.#parts = parts;
-    const { host, ledger, journal } = parts;
-    this.#shown = new Stock(ledger.stock.holdings);
-    if (journal !== undefined) this.#compactor = new Compactor(host.clock, ledger, journal);
+    this.#shown = new Stock(parts.ledger.stock.holdings);
     this.#restocking = this.#restockLater();
   }
 
@@ -92,7 +90,7 @@ export class Catalog {
   #settle({ verdict, entry }: Decision, done: (result: StockResult) => void): void {
     if (entry !== undefined && !this.#enter(entry)) {
       const why = this.#parts.journal?.refusing === 'full' ? 'full' : 'busy';
-      this.#compactor?.whenDue();
+      this.#compactWhenDue();
       done({ kind: 'unwritten', why });
       return;
     }
@@ -138,7 +136,7 @@ export class Catalog {
     this.#parts.publish([...changed], () => {
       for (const { done, result } of ready) done(result);
     });
-    this.#compactor?.whenDue();
+    this.#compactWhenDue();
   }
 
   /** Times out callers if the disk hangs, or has no space for an accepted write. */
@@ -154,6 +152,23 @@ export class Catalog {
       for (const { done } of late) done({ kind: 'unwritten', why: 'late' });
       this.#armTimeout();
     });
+  }
+
+  /** Replaces a large journal with a snapshot, which shortens recovery and may free space on a full disk. */
+  #compactWhenDue(): void {
+    const { host, ledger, journal } = this.#parts;
+    if (journal === undefined) return;
+    const { refusing, bytesSinceSnapshot } = journal;
+    const dueBytes = Math.max(limits.journalBytesMin, 2 * this.#snapshotBytes);
+    const isDue = bytesSinceSnapshot >= dueBytes || (refusing === 'full' && bytesSinceSnapshot > 0);
+    if (!isDue || host.clock.nowMs() < this.#snapshotNotBeforeMs) return;
+    journal.snapshot(
+      () => snapshotOf(ledger),
+      (outcome) => {
+        if (outcome.ok) this.#snapshotBytes = outcome.bytes;
+        else this.#snapshotNotBeforeMs = host.clock.nowMs() + limits.snapshotRetryMs;
+      },
+    );
   }
 
   #restockLater(): Timer {

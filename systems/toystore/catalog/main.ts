@@ -5,7 +5,10 @@ import { limits } from './limits.ts';
 import { catalogService } from './service.ts';
 
 const environment = exitOnBadUsage(() => readEnvironment(process.env));
-await runService(catalogService({ environment, end: () => process.exit(1) }), {
-  host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
-  port: limits.port,
-});
+await runService(
+  catalogService(environment, () => process.exit(1)),
+  {
+    host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
+    port: limits.port,
+  },
+);

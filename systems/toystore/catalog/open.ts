@@ -1,7 +1,6 @@
 import type { DiskFailure, Host } from 'holdfast/host';
 import {
   describeDamage,
-  type Journal,
   type JournalEvent,
   type OpenFailure,
   openJournal,
@@ -9,7 +8,7 @@ import {
 } from 'holdfast/journal';
 import { HoldfastError, MalformedBytes, type Observe } from 'holdfast/std';
 import { Catalog, type CatalogParts } from './catalog.ts';
-import type { Product } from './core/entries.ts';
+import type { Entry, Product } from './core/entries.ts';
 import { Ledger } from './core/ledger.ts';
 import { limits } from './limits.ts';
 import { decodeEntry, encodeEntry, readPart } from './wire.ts';
@@ -78,24 +77,22 @@ function openWith(
   onDamage: 'stop' | 'truncate',
   done: (attempt: Attempt) => void,
 ): void {
-  const { host, fatal, observe, segmentBytes = limits.segmentBytes } = options;
+  const { host, observe, segmentBytes = limits.segmentBytes } = options;
   const { disk, clock } = host;
-  const replaying = new Replaying();
+  const fatal = (failure: DiskFailure): void => options.fatal(failure.message);
   const journalOptions = {
     disk,
     clock,
     folder,
     onDamage,
     observe,
-    fatal: (failure: DiskFailure) => fatal(failure.message),
+    fatal,
     segmentBytes,
     olderSnapshots: 1,
   } as const;
+  const replaying = new Replaying();
   openJournal(journalOptions, replaying, (outcome) => {
-    if (!outcome.ok) {
-      done({ ok: false, message: outcome.failure.message, failure: outcome.failure });
-      return;
-    }
+    if (!outcome.ok) return done({ ok: false, message: outcome.failure.message, failure: outcome.failure });
     const { journal, recovered } = outcome;
     const { ledger, unreadable } = replaying;
     const run = (): void => {
@@ -104,36 +101,22 @@ function openWith(
     };
     const fail = (message: string): void => journal.close(() => done({ ok: false, message }));
     if (unreadable !== undefined) {
-      fail(`The journal in ${folder} cannot be read by this version: ${unreadable}`);
-    } else if (ledger.stock.holdings.length > 0) {
-      run();
-    } else {
-      begin(options.products, ledger, journal, (failure) =>
-        failure === undefined ? run() : fail(failure),
-      );
+      return fail(`The journal in ${folder} cannot be read by this version: ${unreadable}`);
     }
-  });
-}
+    if (ledger.stock.holdings.length > 0) return run();
 
-/** Writes the first entry. `done` receives the error, if any. */
-function begin(
-  read: () => readonly Product[],
-  ledger: Ledger,
-  journal: Journal,
-  done: (failure?: string) => void,
-): void {
-  let products: readonly Product[];
-  try {
-    products = read();
-  } catch (error) {
-    if (!(error instanceof HoldfastError)) throw error;
-    done(error.message);
-    return;
-  }
-  const entry = { kind: 'opened', products } as const;
-  ledger.enter(entry);
-  const isTaken = journal.append(encodeEntry(entry), () => done());
-  if (!isTaken) done('The disk has no space for the journal. Make some, and start again.');
+    // This is the first start, so the products become the first entry.
+    let entry: Entry;
+    try {
+      entry = { kind: 'opened', products: options.products() };
+    } catch (error) {
+      if (!(error instanceof HoldfastError)) throw error;
+      return fail(error.message);
+    }
+    ledger.enter(entry);
+    const isAccepted = journal.append(encodeEntry(entry), run);
+    if (!isAccepted) fail('The disk has no space for the journal. Make some, and start again.');
+  });
 }
 
 /** Rebuilds the ledger from the journal. The bytes are intact, and their content is validated here. */

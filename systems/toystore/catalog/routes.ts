@@ -1,17 +1,12 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { ServiceContext } from 'holdfast/service';
 import { unreachable } from 'holdfast/std';
+import { refusals, sendError } from '../errors.ts';
 import type { Catalog, StockResult } from './catalog.ts';
-import type { Refusal } from './core/entries.ts';
 import { type Holding, leftOf, type Stock } from './core/stock.ts';
 import { limits } from './limits.ts';
 import { csvOf } from './products-file.ts';
 import { orderIn, requestIdOf } from './requests.ts';
-
-const refusals: Readonly<Record<Refusal, readonly [status: number, message: string]>> = {
-  'unknown-product': [404, 'product not found'],
-  'not-enough-stock': [400, 'not enough stock'],
-};
 
 /** Nothing was changed, except perhaps after a timeout: a retry with the same id returns the outcome. */
 const unwritten = {
@@ -35,18 +30,16 @@ export function addProductRoutes(app: FastifyInstance, catalog: Catalog): void {
     });
     app.get<{ Params: { name: string } }>(`/products/:name${end}`, async ({ params }, reply) => {
       const holding = await read(catalog, (stock) => stock.of(params.name));
-      return holding === undefined ? refuse(reply, 404, 'product not found') : { data: productOf(holding) };
+      return holding === undefined
+        ? sendError(reply, 404, 'product not found')
+        : { data: productOf(holding) };
     });
   }
 }
 
 /** Registers the ledger routes, for the order service and for operators. */
-export function addLedgerRoutes(
-  app: FastifyInstance,
-  catalog: Catalog,
-  { requireCaller }: Pick<ServiceContext, 'requireCaller'>,
-): void {
-  const guard = { onRequest: requireCaller('toystore-order') };
+export function addLedgerRoutes(app: FastifyInstance, catalog: Catalog, context: ServiceContext): void {
+  const guard = { onRequest: context.requireCaller('toystore-order') };
   for (const end of ends) {
     app.post(`/orders${end}`, guard, async ({ body }, reply) => {
       const order = orderIn(body);
@@ -87,19 +80,15 @@ const accountOf = (holding: Holding) => {
 function sendRefusal(reply: FastifyReply, result: Exclude<StockResult, { kind: 'taken' }>): FastifyReply {
   switch (result.kind) {
     case 'refused':
-      return refuse(reply, ...refusals[result.why]);
+      return sendError(reply, ...refusals[result.why]);
     case 'released':
-      return refuse(reply, 409, 'the request was released: it takes no stock any more');
+      return sendError(reply, 409, 'the request was released: it takes no stock any more');
     case 'settled':
-      return refuse(reply, 409, 'the request was settled long ago: it takes no stock any more');
+      return sendError(reply, 409, 'the request was settled long ago: it takes no stock any more');
     case 'unwritten':
       reply.header('retry-after', String(limits.retryAfterS));
-      return refuse(reply, 503, unwritten[result.why]);
+      return sendError(reply, 503, unwritten[result.why]);
     default:
       return unreachable(result);
   }
-}
-
-function refuse(reply: FastifyReply, status: number, message: string): FastifyReply {
-  return reply.code(status).send({ error: { code: status, message } });
 }

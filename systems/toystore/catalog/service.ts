@@ -11,6 +11,7 @@ import {
 } from 'holdfast/service';
 import { HoldfastError, must, toAll } from 'holdfast/std';
 import { countEvents } from 'holdfast/telemetry';
+import { errorBody } from '../errors.ts';
 import type { Catalog } from './catalog.ts';
 import { catalogLog } from './catalog-log.ts';
 import type { CatalogEnvironment } from './environment.ts';
@@ -18,19 +19,16 @@ import { type OpenedCatalog, openCatalog } from './open.ts';
 import { readProducts } from './products-file.ts';
 import { addLedgerRoutes, addProductRoutes } from './routes.ts';
 
-export interface CatalogServiceOptions {
-  readonly environment: CatalogEnvironment;
-  /** Ends the process at once: nothing more may be acknowledged. */
-  readonly end: () => void;
-}
-
-/** The catalog service: the toys, their stock, and the requests that took some. */
-export function catalogService(options: CatalogServiceOptions): ServiceDefinition {
+/**
+ * The catalog service: the toys, their stock, and the requests that took some. `exit` must end the process at
+ * once, because nothing more may be acknowledged.
+ */
+export function catalogService(environment: CatalogEnvironment, exit: () => void): ServiceDefinition {
   return defineService({
     name: 'toystore-catalog',
     allow: { connections: ['toystore'] },
     calls: false,
-    errorBody: ({ status, message }) => ({ error: { code: status, message } }),
+    errorBody,
     async http(app, context) {
       let source: InvalidationSource | undefined;
       // Peers identify this process by its port, so nothing is published until it has one.
@@ -40,7 +38,7 @@ export function catalogService(options: CatalogServiceOptions): ServiceDefinitio
       context.acceptConnections(linkMagic, (connection) =>
         must(source, 'a port that listens').accept(connection),
       );
-      const catalog = await open(options, context, (names, done) => {
+      const catalog = await open(environment, context, exit, (names, done) => {
         if (source === undefined) done();
         else source.publish(names, done);
       });
@@ -55,30 +53,21 @@ export function catalogService(options: CatalogServiceOptions): ServiceDefinitio
   });
 }
 
-type Publish = InvalidationSource['publish'];
-
 async function open(
-  { environment, end }: CatalogServiceOptions,
+  environment: CatalogEnvironment,
   { host, log, meter }: ServiceContext,
-  publish: Publish,
+  exit: () => void,
+  publish: InvalidationSource['publish'],
 ): Promise<Catalog> {
-  const { folder, productsFile, restockMs, acceptsLoss } = environment;
+  const products = () => readProducts(environment.productsFile, (warning) => log.warn(warning));
+  const fatal = (message: string): void => {
+    const advice = 'It is read again at the next start; if that fails too, look at the disk.';
+    log.fatal({ error: `The journal can no longer be trusted: ${message} ${advice}` });
+    exit();
+  };
+  const observe = toAll(catalogLog(log), countEvents(meter));
   const opened = await new Promise<OpenedCatalog>((resolve) => {
-    const options = {
-      host,
-      folder,
-      products: () => readProducts(productsFile, (warning) => log.warn(warning)),
-      restockMs,
-      acceptsLoss,
-      publish,
-      fatal: (message: string) => {
-        const advice = 'It is read again at the next start; if that fails too, look at the disk.';
-        log.fatal({ error: `The journal can no longer be trusted: ${message} ${advice}` });
-        end();
-      },
-      observe: toAll(catalogLog(log), countEvents(meter)),
-    };
-    openCatalog(options, resolve);
+    openCatalog({ ...environment, host, products, publish, fatal, observe }, resolve);
   });
   if (!opened.ok) throw new HoldfastError('failed_precondition', opened.message);
   for (const damage of opened.damage) log.error({ status: 'damaged', error: `${damage} ${damageAdvice}` });

@@ -1,65 +1,44 @@
-import { type CallResponse, type Calls, currentContext } from 'holdfast/calls';
-import { after, type Clock } from 'holdfast/host';
-import { HoldfastError } from 'holdfast/std';
+import { HoldfastError } from 'holdfast';
+import { type CallResponse, currentContext } from 'holdfast/calls';
+import { after } from 'holdfast/host';
+import type { ServiceContext } from 'holdfast/service';
+import { catalogService } from '../addresses.ts';
 import type { Product } from './contract.ts';
 import { limits } from './limits.ts';
-import { catalogService } from './places.ts';
 
-export interface CatalogOptions {
-  readonly calls: Calls;
-  readonly clock: Clock;
+/** Reads a product from the catalog. Resolves to undefined if it does not exist. */
+export async function fetchProduct(context: ServiceContext, name: string): Promise<Product | undefined> {
+  const response = await get(context, `/products/${encodeURIComponent(name)}`);
+  return response.status === 404 ? undefined : dataOf(response);
 }
 
-/**
- * The client of the catalog service. The catalog has one instance, so reads wait up to a few seconds while it
- * restarts.
- */
-export class Catalog {
-  readonly #options: CatalogOptions;
+export async function fetchProducts(context: ServiceContext): Promise<Product[]> {
+  return dataOf(await get(context, '/products'));
+}
 
-  constructor(options: CatalogOptions) {
-    this.#options = options;
-  }
-
-  /** Returns a product, or undefined if it does not exist. */
-  async product(name: string): Promise<Product | undefined> {
-    const response = await this.#get(`/products/${encodeURIComponent(name)}`);
-    return response.status === 404 ? undefined : dataOf(response);
-  }
-
-  async products(): Promise<Product[]> {
-    return dataOf(await this.#get('/products'));
-  }
-
-  async #get(path: string): Promise<CallResponse> {
-    const { calls, clock } = this.#options;
-    const ownMs = clock.nowMs() + limits.catalogTimeoutMs;
-    const endMs = Math.min(ownMs, currentContext()?.deadlineMs ?? ownMs);
-    for (
-      let restMs: number = limits.catalogRestMs;
-      ;
-      restMs = Math.min(2 * restMs, limits.catalogRestMsMax)
-    ) {
-      const response = await calls.request(catalogService, { path }).catch(failureOf);
-      if (!(response instanceof HoldfastError) && response.status !== 503) return response;
-      if (clock.nowMs() + restMs >= endMs) throw away(response);
-      await after(clock, restMs);
+/** The catalog has one instance, so a read waits up to a few seconds while it restarts. */
+async function get({ calls, host: { clock } }: ServiceContext, path: string): Promise<CallResponse> {
+  const ownMs = clock.nowMs() + limits.catalogTimeoutMs;
+  const endMs = Math.min(ownMs, currentContext()?.deadlineMs ?? ownMs);
+  for (let attempt = 0; ; attempt++) {
+    let cause: HoldfastError | undefined;
+    try {
+      const response = await calls.request(catalogService, { path });
+      if (response.status !== 503) return response;
+    } catch (error) {
+      if (!(error instanceof HoldfastError && error.retryable)) throw error;
+      cause = error;
     }
+    const restMs = Math.min(limits.catalogRestMs * 2 ** attempt, limits.catalogRestMsMax);
+    if (clock.nowMs() + restMs >= endMs) {
+      const text = 'The catalog cannot be reached right now. Try again in a moment.';
+      throw new HoldfastError('unavailable', text, { cause, retryAfterMs: 1_000 });
+    }
+    await after(clock, restMs);
   }
 }
 
 function dataOf<Data>(response: CallResponse): Data {
   if (response.status === 200) return (response.json() as { data: Data }).data;
   throw new HoldfastError('internal', `The catalog responded with status ${response.status}.`);
-}
-
-function failureOf(error: unknown): HoldfastError {
-  if (error instanceof HoldfastError && error.retryable) return error;
-  throw error;
-}
-
-function away(last: CallResponse | HoldfastError): HoldfastError {
-  const cause = last instanceof HoldfastError ? last : undefined;
-  const text = 'The catalog cannot be reached right now. Try again in a moment.';
-  return new HoldfastError('unavailable', text, { cause, retryAfterMs: 1_000 });
 }

@@ -1,4 +1,5 @@
-import { parseEnvironment, readVariables, type Variables, variable } from 'holdfast/service';
+import { variable } from 'holdfast';
+import { parseEnvironment, readVariables, type Variables } from 'holdfast/service';
 import { addressVariables, catalogAddress, type OrderAddress, orderAddresses } from '../addresses.ts';
 import { limits } from './limits.ts';
 

@@ -29,6 +29,6 @@ export const limits = {
   /** A page with this many unread bytes is disconnected. */
   pageQueueBytesMax: 256 * 1024,
   /** How often the catalog is read without a notification, and how often a page gets a heartbeat. */
-  pageLookMs: 2_000,
+  pageRefreshMs: 2_000,
   pageSilenceMs: 15_000,
 } as const;

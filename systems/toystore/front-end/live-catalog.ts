@@ -3,12 +3,6 @@ import type { Clock, Timer } from 'holdfast/host';
 import { EventStreams } from 'holdfast/service';
 import { limits } from './limits.ts';
 
-export interface LiveCatalogOptions {
-  readonly clock: Clock;
-  /** The whole catalog as JSON. */
-  readonly read: () => Promise<string>;
-}
-
 /** The event sent when the catalog cannot be read, so that the page's data may be stale. */
 const away = 'event: away\ndata:\n\n';
 
@@ -17,7 +11,8 @@ const away = 'event: away\ndata:\n\n';
  * throttled to a rate that people can follow, and periodically in case a notification was lost.
  */
 export class LiveCatalog {
-  readonly #options: LiveCatalogOptions;
+  readonly #clock: Clock;
+  readonly #read: () => Promise<string>;
   readonly #pages = new EventStreams(limits.pageQueueBytesMax);
   /** The last event. It is empty while no page is subscribed. */
   #shown = '';
@@ -27,8 +22,10 @@ export class LiveCatalog {
   #isReading = false;
   #isClosed = false;
 
-  constructor(options: LiveCatalogOptions) {
-    this.#options = options;
+  /** `read` resolves to the whole catalog as JSON. */
+  constructor(clock: Clock, read: () => Promise<string>) {
+    this.#clock = clock;
+    this.#read = read;
   }
 
   get isFull(): boolean {
@@ -39,12 +36,12 @@ export class LiveCatalog {
   show(page: ServerResponse): void {
     this.#pages.add(page, this.#shown);
     page.once('close', () => this.#leave());
-    this.#lookIn(0);
+    this.#refreshIn(0);
   }
 
   /** Called when the stock has changed. */
   changed(): void {
-    if (this.#pages.size > 0) this.#lookIn(limits.pageRestMs);
+    if (this.#pages.size > 0) this.#refreshIn(limits.pageRestMs);
   }
 
   /** Ends every stream. Pages reconnect to another instance, or to this one after its restart. */
@@ -62,42 +59,41 @@ export class LiveCatalog {
   }
 
   /** A change during a read triggers another one, because the response may not include it. */
-  #lookIn(delayMs: number): void {
-    const dueMs = this.#options.clock.nowMs() + delayMs;
+  #refreshIn(delayMs: number): void {
+    const dueMs = this.#clock.nowMs() + delayMs;
     if (dueMs >= this.#dueMs) return;
     this.#dueMs = dueMs;
-    if (!this.#isReading) this.#wait();
+    if (!this.#isReading) this.#armTimer();
   }
 
-  #wait(): void {
-    const { clock } = this.#options;
+  #armTimer(): void {
     this.#timer?.cancel();
     if (this.#isClosed) return;
-    this.#timer = clock.setTimer(this.#dueMs - clock.nowMs(), () => void this.#look());
+    this.#timer = this.#clock.setTimer(this.#dueMs - this.#clock.nowMs(), () => void this.#refresh());
   }
 
-  async #look(): Promise<void> {
+  async #refresh(): Promise<void> {
     this.#isReading = true;
     this.#dueMs = Number.POSITIVE_INFINITY;
-    const event = await this.#options.read().then(
+    const event = await this.#read().then(
       (json) => `data: ${json}\n\n`,
       () => away,
     );
     if (this.#pages.size > 0) {
       this.#emit(event);
-      this.#lookIn(limits.pageLookMs);
-      this.#wait();
+      this.#refreshIn(limits.pageRefreshMs);
+      this.#armTimer();
     }
     this.#isReading = false;
   }
 
   #emit(event: string): void {
-    const nowMs = this.#options.clock.nowMs();
-    const isNews = event !== this.#shown;
+    const nowMs = this.#clock.nowMs();
+    const hasChanged = event !== this.#shown;
     // Without a heartbeat a page cannot distinguish an idle stream from a dead connection.
-    if (!isNews && nowMs - this.#writtenAtMs < limits.pageSilenceMs) return;
+    if (!hasChanged && nowMs - this.#writtenAtMs < limits.pageSilenceMs) return;
     this.#shown = event;
     this.#writtenAtMs = nowMs;
-    this.#pages.send(isNews ? event : ':\n\n');
+    this.#pages.send(hasChanged ? event : ':\n\n');
   }
 }

@@ -1,18 +1,36 @@
 import { ApiError, HoldfastError } from 'holdfast';
-import type { CallResponse } from 'holdfast/calls';
+import { type CallResponse, instanceAt } from 'holdfast/calls';
 import type { Random } from 'holdfast/host';
-import type { LeaderClient } from 'holdfast/replicas';
+import { LeaderClient } from 'holdfast/replicas';
+import type { ServiceContext } from 'holdfast/service';
 import type { Order } from './contract.ts';
+import type { FrontEndEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 
 /** The client of the order service, whose responses have the front end's format. */
 export class Orders {
   readonly #leader: LeaderClient;
   readonly #random: Random;
+  readonly #unwatch: (() => void) | undefined;
 
-  constructor(leader: LeaderClient, random: Random) {
-    this.#leader = leader;
-    this.#random = random;
+  /** Takes the replicas from the environment, or else from the registry. */
+  constructor(context: ServiceContext, { orders, leaderCheckMs: checkMs }: FrontEndEnvironment) {
+    this.#leader = new LeaderClient(context, {
+      label: 'The order service',
+      checkPath: '/orders/0',
+      checkMs,
+    });
+    this.#random = context.host.random;
+    if (orders === undefined) {
+      this.#unwatch = context.discovery.watch('toystore-order', (view) => {
+        if (view.status === 'known') this.#leader.setReplicas(view.instances);
+      });
+    } else {
+      const replicas = orders.map(({ id, address }) =>
+        instanceAt(`toystore-order-${id}`, `http://${address}`),
+      );
+      this.#leader.setReplicas(replicas);
+    }
   }
 
   /** Always sends an idempotency key, so that a retry at another replica does not buy twice. */
@@ -28,6 +46,11 @@ export class Orders {
   async find(number: number): Promise<{ data: Order }> {
     const path = `/orders/${number}`;
     return bodyOf(await this.#leader.request({ method: 'GET', path, timeoutMs: limits.orderQueryMs }));
+  }
+
+  close(): Promise<void> {
+    this.#unwatch?.();
+    return this.#leader.close();
   }
 }
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { FastifyInstance } from 'fastify';
-import { HoldfastError } from 'holdfast/std';
+import { HoldfastError } from 'holdfast';
 import { limits } from './limits.ts';
 import type { LiveCatalog } from './live-catalog.ts';
 

@@ -1,33 +1,11 @@
-import { Cache, type CacheStatistics, InvalidationFeed } from 'holdfast/cache';
-import type { Host } from 'holdfast/host';
+import { Cache, InvalidationFeed } from 'holdfast/cache';
+import { newIncarnation } from 'holdfast/registry';
+import type { ServiceContext } from 'holdfast/service';
 import { toAll } from 'holdfast/std';
-import { countEvents, type Logger, type Meter, watchCache } from 'holdfast/telemetry';
-import type { Catalog } from './catalog.ts';
+import { countEvents, watchCache } from 'holdfast/telemetry';
+import { fetchProduct, fetchProducts } from './catalog.ts';
 import type { Product } from './contract.ts';
 import { feedLog } from './feed-log.ts';
-
-export interface ProductsOptions {
-  readonly host: Host;
-  readonly catalog: Catalog;
-  /** Cache capacity in products. Undefined disables the cache, so every read goes to the catalog. */
-  readonly cacheEntries: number | undefined;
-  /** Called with the products that changed. `all` means that any may have. */
-  readonly onChanged: (names: readonly string[] | 'all') => void;
-  readonly log: Logger;
-  readonly meter: Meter;
-}
-
-/** This process's identity as a subscriber of the catalog, and their shared key. */
-export interface Subscriber {
-  /** The `host:port` on which this process listens. */
-  readonly address: string;
-  readonly session: string;
-  readonly clusterKey: string | undefined;
-}
-
-export interface Held extends Pick<CacheStatistics, 'hits' | 'misses'> {
-  readonly held: readonly string[];
-}
 
 /** The key of the full product list, which has a cache of its own. */
 const whole = '';
@@ -37,14 +15,18 @@ const whole = '';
  * hold all products, so the full list is a separate entry, invalidated when any product changes.
  */
 export class Products {
-  readonly #options: ProductsOptions;
+  readonly #context: ServiceContext;
+  /** Identifies this process as a subscriber of the catalog. */
+  readonly #session: string;
   readonly #each: Cache<Product> | undefined;
   readonly #whole: Cache<Product[]> | undefined;
   #feed: InvalidationFeed | undefined;
 
-  constructor(options: ProductsOptions) {
-    this.#options = options;
-    const { host, cacheEntries, meter } = options;
+  /** `cacheEntries` is the capacity in products. If it is undefined, every read goes to the catalog. */
+  constructor(context: ServiceContext, cacheEntries: number | undefined) {
+    const { host, meter } = context;
+    this.#context = context;
+    this.#session = newIncarnation(host);
     if (cacheEntries === undefined) return;
     this.#each = new Cache({ clock: host.clock, entriesMax: cacheEntries });
     this.#whole = new Cache({ clock: host.clock, entriesMax: 1 });
@@ -56,13 +38,13 @@ export class Products {
 
   /** Returns a product, or undefined if it does not exist. */
   read(name: string): Promise<Product | undefined> {
-    const { catalog } = this.#options;
-    return this.#each?.read(name, () => catalog.product(name)) ?? catalog.product(name);
+    const load = () => fetchProduct(this.#context, name);
+    return this.#each?.read(name, load) ?? load();
   }
 
   async readAll(): Promise<Product[]> {
-    const { catalog } = this.#options;
-    return (await this.#whole?.read(whole, () => catalog.products())) ?? catalog.products();
+    const load = () => fetchProducts(this.#context);
+    return (await this.#whole?.read(whole, load)) ?? load();
   }
 
   invalidate(name: string): void {
@@ -70,19 +52,25 @@ export class Products {
     this.#whole?.invalidate(whole);
   }
 
-  get held(): Held {
+  get statistics(): { held: string[]; hits: number; misses: number } {
     const { hits, misses } = this.#each?.statistics ?? { hits: 0, misses: 0 };
     return { held: [...(this.#each?.entries() ?? [])].map(({ key }) => key), hits, misses };
   }
 
-  /** Subscribes to the catalog at this address, and drops any subscription to another. */
-  follow(source: string, subscriber: Subscriber): void {
+  /**
+   * Subscribes to the catalog at `source`, and drops any subscription to another. `address` is the `host:port`
+   * on which this process listens.
+   */
+  follow(source: string, address: string, onInvalidated: () => void): void {
     if (this.#each === undefined) return;
+    const { host, env, log, meter } = this.#context;
     this.#feed?.close(() => {});
     this.#feed = new InvalidationFeed({
-      ...subscriber,
+      host,
       source,
-      host: this.#options.host,
+      address,
+      session: this.#session,
+      clusterKey: env.clusterKey,
       cache: {
         invalidate: (name) => this.invalidate(name),
         clear: () => {
@@ -91,14 +79,13 @@ export class Products {
         },
         trustUntil: (untilMs) => this.#trustUntil(untilMs),
       },
-      onInvalidated: this.#options.onChanged,
-      observe: toAll(feedLog(this.#options.log), countEvents(this.#options.meter)),
+      onInvalidated,
+      observe: toAll(feedLog(log), countEvents(meter)),
     });
   }
 
-  close(done: () => void): void {
-    if (this.#feed === undefined) done();
-    else this.#feed.close(done);
+  close(): Promise<void> {
+    return new Promise((resolve) => (this.#feed === undefined ? resolve() : this.#feed.close(resolve)));
   }
 
   #trustUntil(untilMs: number): void {

@@ -4,15 +4,17 @@ import type { FastifyInstance } from 'fastify';
 import { implement } from 'holdfast';
 import type { Handlers } from 'holdfast/api';
 import type { Address } from 'holdfast/host';
-import { newIncarnation } from 'holdfast/registry';
 import { refuseCrossSite, type ServiceContext, type ServiceDefinition } from 'holdfast/service';
+import { catalogService } from '../addresses.ts';
+import { errorBody, sendError } from '../errors.ts';
 import { canonicalUrl } from './aliases.ts';
 import { Toystore } from './contract.ts';
 import type { FrontEndEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
+import { LiveCatalog } from './live-catalog.ts';
+import { Orders } from './orders.ts';
 import { addPage } from './page.ts';
-import { catalogService } from './places.ts';
-import { openStore, type Store } from './store.ts';
+import { Products } from './products.ts';
 
 // An import would also load Node's own WebSocket and fetch client.
 const { METHODS } = process.getBuiltinModule('node:http');
@@ -22,13 +24,14 @@ export function frontEnd(environment: FrontEndEnvironment): ServiceDefinition {
   const { catalog } = environment;
   return implement(Toystore, {
     rewriteUrl: canonicalUrl,
-    errorBody: ({ status, message, fields }) => errorBody(status, fields?.[0]?.message ?? message),
+    errorBody: ({ status, message, fields }) =>
+      errorBody({ status, message: fields?.[0]?.message ?? message }),
     limits: { bodyBytesMax: limits.bodyBytesMax },
     // The catalog has one instance, so ejecting it gains nothing.
     upstreams: { [catalogService]: { eject: false } },
     addresses: () => ({ [catalogService]: catalog === undefined ? undefined : `http://${catalog}` }),
     start: (context: ServiceContext) => openStore(environment, context),
-    stop: (store) => store.close(),
+    stop: ({ orders, products }) => Promise.all([orders.close(), products.close()]),
     handlers: {
       products: async (_, { state }) => ({ data: await state.products.readAll() }),
       async product({ name }, { state, fail }) {
@@ -53,13 +56,22 @@ export function frontEnd(environment: FrontEndEnvironment): ServiceDefinition {
         ignoreBodies(scope);
         addCacheRoutes(scope, context, context.state);
         addPage(scope, context.state.liveCatalog);
-        answerAnythingElse(scope);
+        addNotFoundRoute(scope);
       });
     },
   });
 }
 
-const errorBody = (code: number, message: string): object => ({ error: { code, message } });
+/** The state that the handlers share. */
+type Store = ReturnType<typeof openStore>;
+
+function openStore(environment: FrontEndEnvironment, context: ServiceContext) {
+  const products = new Products(context, environment.cacheEntries);
+  const read = async (): Promise<string> => JSON.stringify({ data: await products.readAll() });
+  const liveCatalog = new LiveCatalog(context.host.clock, read);
+  context.onDrain(() => liveCatalog.close());
+  return { products, liveCatalog, orders: new Orders(context, environment) };
+}
 
 const buy: Handlers<typeof Toystore, { readonly state: Store }>['buy'] = (purchase, context) => {
   if (purchase.name === '') throw context.fail('not_found', undefined, 'product not found');
@@ -72,7 +84,7 @@ function addCacheRoutes(
   { requireKey: onRequest }: ServiceContext,
   { products, liveCatalog }: Store,
 ): void {
-  app.get('/cache', { onRequest }, () => ({ data: products.held }));
+  app.get('/cache', { onRequest }, () => ({ data: products.statistics }));
   app.post<{ Params: { name: string } }>('/invalidation/:name', { onRequest }, ({ params }) => {
     products.invalidate(params.name);
     liveCatalog.changed();
@@ -81,26 +93,21 @@ function addCacheRoutes(
 }
 
 /** Subscribes to the catalog's invalidations, once this process has the port that identifies it. */
-function followCatalog(
-  app: FastifyInstance,
-  { host, env }: ServiceContext,
-  { places, products }: Store,
-): void {
-  const session = newIncarnation(host);
+function followCatalog(app: FastifyInstance, { discovery, env }: ServiceContext, store: Store): void {
+  let unwatch: (() => void) | undefined;
   app.server.once('listening', () => {
     const { port } = app.server.address() as AddressInfo;
     const isWildcard = env.host === '0.0.0.0' || env.host === '::';
-    const own = isWildcard ? hostname() : env.host;
-    const address = addressOf({ host: own, port });
+    const address = addressOf({ host: isWildcard ? hostname() : env.host, port });
     let followed: string | undefined;
-    places.watch(catalogService, ([instance]) => {
-      if (instance === undefined) return;
-      const source = addressOf(instance);
-      if (source === followed) return;
-      followed = source;
-      products.follow(source, { address, session, clusterKey: env.clusterKey });
+    unwatch = discovery.watch(catalogService, (view) => {
+      const [instance] = view.status === 'known' ? view.instances : [];
+      if (instance === undefined || addressOf(instance) === followed) return;
+      followed = addressOf(instance);
+      store.products.follow(followed, address, () => store.liveCatalog.changed());
     });
   });
+  app.addHook('onClose', async () => unwatch?.());
 }
 
 /** Formats the `host:port` by which a process on loopback identifies itself. */
@@ -116,7 +123,7 @@ function ignoreBodies(app: FastifyInstance): void {
 }
 
 /** Any path outside the contract is not found, whatever the method. */
-function answerAnythingElse(app: FastifyInstance): void {
+function addNotFoundRoute(app: FastifyInstance): void {
   for (const method of METHODS) {
     // The server handles CONNECT before routing.
     if (!app.supportedMethods.includes(method) && method !== 'CONNECT') {
@@ -125,6 +132,6 @@ function answerAnythingElse(app: FastifyInstance): void {
   }
   app.all('/*', ({ method, originalUrl }, reply) => {
     const path = originalUrl.split('?', 1)[0] as string;
-    return reply.code(404).send(errorBody(404, `There is nothing at ${method} ${path.slice(0, 200)}.`));
+    return sendError(reply, 404, `There is nothing at ${method} ${path.slice(0, 200)}.`);
   });
 }

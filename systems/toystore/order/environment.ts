@@ -1,13 +1,8 @@
 import { join } from 'node:path';
+import { HoldfastError, variable } from 'holdfast';
 import type { Member } from 'holdfast/replicated-log';
-import {
-  parseEnvironment,
-  readVariables,
-  type Variables,
-  type VariablesOf,
-  variable,
-} from 'holdfast/service';
-import { HoldfastError, must, readAddress } from 'holdfast/std';
+import { parseEnvironment, readVariables, type Variables, type VariablesOf } from 'holdfast/service';
+import { must, readAddress } from 'holdfast/std';
 import { addressVariables, catalogAddress, orderAddresses } from '../addresses.ts';
 import { limits } from './limits.ts';
 

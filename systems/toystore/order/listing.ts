@@ -8,30 +8,28 @@ import { limits } from './limits.ts';
 export function* csvOf(orders: OrderList): Generator<string> {
   const names = orders.names.map(csvField);
   yield 'number,name,quantity\n';
-  for (let from = 0; from < orders.length; from += limits.partOrders) {
-    yield textOf(orders, from, (number) => {
-      return `${number},${names[orders.nameAt(number)]},${orders.quantityAt(number)}\n`;
-    });
-  }
+  const line = (number: number) =>
+    `${number},${names[orders.nameAt(number)]},${orders.quantityAt(number)}\n`;
+  yield* inParts(orders, 0, line);
 }
 
 /** Yields `{"orders":[...]}` with the orders from number `first` on. */
 export function* jsonOf(orders: OrderList, first: number): Generator<string> {
   const names = orders.names.map((name) => JSON.stringify(name));
   yield '{"orders":[';
-  for (let from = first; from < orders.length; from += limits.partOrders) {
-    yield textOf(orders, from, (number) => {
-      const comma = number === first ? '' : ',';
-      const name = names[orders.nameAt(number)];
-      return `${comma}{"number":${number},"name":${name},"quantity":${orders.quantityAt(number)}}`;
-    });
-  }
+  yield* inParts(orders, first, (number) => {
+    const comma = number === first ? '' : ',';
+    const name = names[orders.nameAt(number)];
+    return `${comma}{"number":${number},"name":${name},"quantity":${orders.quantityAt(number)}}`;
+  });
   yield ']}';
 }
 
-function textOf(orders: OrderList, from: number, textFor: (number: number) => string): string {
-  const end = Math.min(from + limits.partOrders, orders.length);
-  let text = '';
-  for (let number = from; number < end; number++) text += textFor(number);
-  return text;
+function* inParts(orders: OrderList, first: number, format: (number: number) => string): Generator<string> {
+  for (let from = first; from < orders.length; from += limits.partOrders) {
+    const end = Math.min(from + limits.partOrders, orders.length);
+    let text = '';
+    for (let number = from; number < end; number++) text += format(number);
+    yield text;
+  }
 }

@@ -4,8 +4,11 @@ import { readEnvironment } from './environment.ts';
 import { orderService } from './service.ts';
 
 const environment = exitOnBadUsage(() => readEnvironment(process.env));
-await runService(orderService({ environment, end: () => process.exit(1) }), {
-  host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
-  port: environment.port,
-  listenOn: environment.listenOn,
-});
+await runService(
+  orderService(environment, () => process.exit(1)),
+  {
+    host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
+    port: environment.port,
+    listenOn: environment.listenOn,
+  },
+);

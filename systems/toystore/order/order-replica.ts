@@ -8,6 +8,7 @@ import type {
   CatalogResult,
   CoordinatorEffect,
   CoordinatorEvent,
+  CoordinatorInput,
   OrderResult,
   Proposal,
 } from './core/events.ts';
@@ -20,14 +21,12 @@ import { limits } from './limits.ts';
 export interface Catalog {
   /** `traceparent` links the request to a trace. */
   take(
-    errand: Extract<CatalogRequest, { kind: 'take' }>,
+    request: Extract<CatalogRequest, { kind: 'take' }>,
     done: (result: CatalogResult) => void,
     traceparent?: string,
   ): void;
   release(request: number, done: (result: CatalogResult) => void): void;
 }
-
-type CatalogCall = Extract<CoordinatorEffect, { type: 'ask' }>;
 
 /** What a replica needs of the replicated log. */
 export type OrderLog = Pick<ReplicatedLog, 'status' | 'propose' | 'read'>;
@@ -63,7 +62,7 @@ export type FindResult =
   | { readonly kind: 'unknown' }
   | { readonly kind: 'busy' }
   /** Retry at the leader. */
-  | { readonly kind: 'elsewhere' };
+  | Extract<OrderResult, { kind: 'elsewhere' }>;
 
 /** An order replica without its HTTP layer. It connects the purchase coordinator, the log and the catalog. */
 export class OrderReplica {
@@ -90,7 +89,7 @@ export class OrderReplica {
     const leadsIn = isLeading ? term : undefined;
     if (leadsIn === this.#leadsIn || this.#isClosed) return;
     this.#leadsIn = leadsIn;
-    this.#dispatch({ type: leadsIn === undefined ? 'following' : 'leading', nowMs: this.#clock.nowMs() });
+    this.#dispatch({ type: leadsIn === undefined ? 'following' : 'leading' });
   }
 
   /** `done` is called once, and never after the returned function, which signals that the caller has left. */
@@ -99,24 +98,21 @@ export class OrderReplica {
     done: (result: OrderResult) => void,
   ): () => void {
     const ticket = ++this.#lastTicket;
-    const nowMs = this.#clock.nowMs();
     const leadMs = Math.min(limits.failureLeadMs, timeoutMs * limits.failureLeadShare);
     this.#waiting.set(ticket, { done, traceparent });
-    const event: CoordinatorEvent = {
-      type: 'asked',
-      nowMs,
+    const input: CoordinatorInput = {
+      type: 'ordered',
       ticket,
       key: digestOf(key),
       name,
       quantity,
       // Use microseconds, since no log takes more than one request per microsecond.
       offset: Math.max(0, Math.floor(this.#clock.wallMs())) * 1_000,
-      untilMs: nowMs + timeoutMs - leadMs,
+      untilMs: this.#clock.nowMs() + timeoutMs - leadMs,
     };
-    this.#onceStillThere(ticket, () => this.#dispatch({ ...event, nowMs: this.#clock.nowMs() }));
+    this.#ifStillConnected(ticket, () => this.#dispatch(input));
     return () => {
-      if (this.#waiting.delete(ticket))
-        this.#dispatch({ type: 'left', nowMs: this.#clock.nowMs(), ticket });
+      if (this.#waiting.delete(ticket)) this.#dispatch({ type: 'left', ticket });
     };
   }
 
@@ -125,7 +121,7 @@ export class OrderReplica {
    * Another replica has long since responded to its caller, perhaps that the order failed, so the request
    * must have no effect. The close is known two event loop turns from now.
    */
-  #onceStillThere(ticket: number, act: () => void): void {
+  #ifStillConnected(ticket: number, act: () => void): void {
     this.#clock.setTimer(0, () => {
       this.#clock.setTimer(0, () => {
         if (this.#waiting.has(ticket)) act();
@@ -158,16 +154,16 @@ export class OrderReplica {
     return this.#options.clock;
   }
 
-  #dispatch(event: CoordinatorEvent): void {
+  #dispatch(input: CoordinatorInput): void {
     if (this.#isClosed) {
-      if (event.type === 'asked') this.#respond(event.ticket, { kind: 'elsewhere' });
+      if (input.type === 'ordered') this.#respond(input.ticket, { kind: 'elsewhere' });
       return;
     }
-    this.#step(event);
+    this.#step({ ...input, nowMs: this.#clock.nowMs() });
     if (this.#coordinator.isIdle || this.#timer !== undefined) return;
     this.#timer = this.#clock.setTimer(limits.tickMs, () => {
       this.#timer = undefined;
-      this.#dispatch({ type: 'tick', nowMs: this.#clock.nowMs() });
+      this.#dispatch({ type: 'tick' });
     });
   }
 
@@ -175,28 +171,24 @@ export class OrderReplica {
     switch (effect.type) {
       case 'propose': {
         const { id, command, ticket } = effect;
-        const proposed = (answer: Proposed): void =>
-          this.#dispatch({ type: 'proposed', nowMs: this.#clock.nowMs(), id, outcome: outcomeOf(answer) });
+        const proposed = (result: Proposed) =>
+          this.#dispatch({ type: 'proposed', id, outcome: outcomeOf(result) });
         this.#options.log.propose(encodeCommand(command), proposed, undefined, this.#traceOf(ticket));
         return;
       }
-      case 'ask':
-        this.#callCatalog(effect, (answer) => {
-          this.#dispatch({ type: 'answered', nowMs: this.#clock.nowMs(), id: effect.id, answer });
-        });
+      case 'call-catalog': {
+        const { id, request, ticket } = effect;
+        const done = (result: CatalogResult) => this.#dispatch({ type: 'catalog-responded', id, result });
+        if (request.kind === 'take') this.#options.catalog.take(request, done, this.#traceOf(ticket));
+        else this.#options.catalog.release(request.request, done);
         return;
-      case 'tell':
-        this.#respond(effect.ticket, effect.answer);
+      }
+      case 'respond':
+        this.#respond(effect.ticket, effect.result);
         return;
       default:
         unreachable(effect);
     }
-  }
-
-  #callCatalog({ errand, ticket }: CatalogCall, done: (result: CatalogResult) => void): void {
-    const { catalog } = this.#options;
-    if (errand.kind === 'take') catalog.take(errand, done, this.#traceOf(ticket));
-    else catalog.release(errand.request, done);
   }
 
   #traceOf(ticket: number | undefined): string | undefined {

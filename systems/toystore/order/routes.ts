@@ -1,16 +1,16 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply } from 'fastify';
+import { HoldfastError } from 'holdfast';
 import { currentContext, currentTraceparent } from 'holdfast/calls';
-import type { Clock, Random } from 'holdfast/host';
+import type { Clock } from 'holdfast/host';
 import type { ServiceContext } from 'holdfast/service';
-import { HoldfastError } from 'holdfast/std';
 import type { ZodType } from 'zod';
 import { OrderNumber, Purchase } from '../front-end/contract.ts';
 import type { Book } from './core/book.ts';
 import { limits } from './limits.ts';
 import { csvOf, jsonOf } from './listing.ts';
 import type { OrderLog, OrderReplica } from './order-replica.ts';
-import { sendFound, sendResult } from './responses.ts';
+import { sendResult } from './responses.ts';
 
 export interface RoutesOptions {
   readonly book: Book;
@@ -48,11 +48,11 @@ export function addOpenRoutes(app: FastifyInstance, { book, log }: RoutesOptions
 export function addOrderRoutes(
   app: FastifyInstance,
   options: RoutesOptions,
-  { host, requireCaller }: Pick<ServiceContext, 'host' | 'requireCaller'>,
+  context: ServiceContext,
 ): void {
   const { replica, log } = options;
-  const { clock, random } = host;
-  const guard = { onRequest: requireCaller('toystore') };
+  const { clock, random } = context.host;
+  const guard = { onRequest: context.requireCaller('toystore') };
   for (const end of ends) {
     // Handlers return nothing, because they respond from callbacks.
     app.post(`/orders${end}`, guard, ({ body, headers }, reply) => {
@@ -61,10 +61,9 @@ export function addOrderRoutes(
         sendResult(reply, { kind: 'refused', why: 'unknown-product' }, log);
         return;
       }
-      const key = keyIn(headers['idempotency-key']) ?? newKey(random);
-      const traceparent = currentTraceparent();
-      const wish = { ...purchase, key, timeoutMs: timeLeft(clock), traceparent };
-      const leave = replica.order(wish, (result) => sendResult(reply, result, log));
+      const key = String(headers['idempotency-key'] || Buffer.from(random.bytes(16)).toString('hex'));
+      const request = { ...purchase, key, timeoutMs: timeLeft(clock), traceparent: currentTraceparent() };
+      const leave = replica.order(request, (result) => sendResult(reply, result, log));
       reply.raw.once('close', () => {
         leave();
         // End the response, so that the service counts the request as finished.
@@ -74,7 +73,7 @@ export function addOrderRoutes(
     app.get<Numbered>(`/orders/:number${end}`, guard, ({ params }, reply) => {
       // Only the leader may report an order as missing, even for an impossible number.
       const number = parse(OrderNumber, params.number);
-      replica.find(number, (result) => sendFound(reply, result, log));
+      replica.find(number, (result) => sendResult(reply, result, log));
     });
   }
 }
@@ -91,12 +90,6 @@ function timeLeft(clock: Clock): number | undefined {
   const deadlineMs = currentContext()?.deadlineMs;
   return deadlineMs === undefined ? undefined : Math.max(0, deadlineMs - clock.nowMs());
 }
-
-function keyIn(header: string | readonly string[] | undefined): string | undefined {
-  return typeof header === 'string' && header !== '' ? header : undefined;
-}
-
-const newKey = (random: Random): string => Buffer.from(random.bytes(16)).toString('hex');
 
 /** Streams the body with backpressure, since its length is not known in advance. */
 function send(reply: FastifyReply, type: string, parts: Iterable<string>): FastifyReply {

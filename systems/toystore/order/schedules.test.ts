@@ -4,7 +4,7 @@ import { problemsOf } from './testing/verdict.ts';
 
 const seeds = 30;
 
-it(`loses, doubles and mixes up no order in ${seeds} runs`, { timeout: 120_000 }, () => {
+it(`no order is lost, duplicated or altered in ${seeds} random schedules`, { timeout: 120_000 }, () => {
   let orders = 0;
   for (let seed = 1; seed <= seeds; seed++) {
     const schedule = new Schedule(seed);

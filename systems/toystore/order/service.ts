@@ -1,24 +1,24 @@
+import { defineService } from 'holdfast';
 import { openLog } from 'holdfast/replicas';
-import { defineService, type ServiceDefinition } from 'holdfast/service';
-import { CatalogCalls, catalogService } from './catalog-calls.ts';
+import type { ServiceDefinition } from 'holdfast/service';
+import { catalogService } from '../addresses.ts';
+import { errorBody } from '../errors.ts';
+import { catalogClient } from './catalog-calls.ts';
 import { Book } from './core/book.ts';
 import type { OrderEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import { OrderReplica } from './order-replica.ts';
 import { addOpenRoutes, addOrderRoutes } from './routes.ts';
 
-export interface OrderServiceOptions {
-  readonly environment: OrderEnvironment;
-  /** Ends the process at once: nothing more may be acknowledged. */
-  readonly end: () => void;
-}
-
-/** One of the replicas that keep the orders. */
-export function orderService(options: OrderServiceOptions): ServiceDefinition {
-  const { catalog, id, members, folder } = options.environment;
+/**
+ * One of the replicas that keep the orders. `exit` must end the process at once, because nothing more may be
+ * acknowledged.
+ */
+export function orderService(environment: OrderEnvironment, exit: () => void): ServiceDefinition {
+  const { catalog, id, members, folder } = environment;
   return defineService({
     name: 'toystore-order',
-    errorBody: ({ status, message }) => ({ error: { code: status, message } }),
+    errorBody,
     // The catalog has one instance, so ejecting it gains nothing.
     upstreams: { [catalogService]: { eject: false, inFlightMax: limits.catalogInFlightMax } },
     addresses: () => ({ [catalogService]: catalog === undefined ? undefined : `http://${catalog}` }),
@@ -31,16 +31,9 @@ export function orderService(options: OrderServiceOptions): ServiceDefinition {
         folder,
         machine: book,
         onStatus: (status) => replica?.onStatus(status),
-        onFatal: options.end,
+        onFatal: exit,
       });
-      const { calls, host, env } = context;
-      const catalogCalls = new CatalogCalls({
-        calls,
-        random: host.random,
-        clusterKey: env.clusterKey,
-        log: context.log,
-      });
-      replica = new OrderReplica({ clock: host.clock, catalog: catalogCalls, log, book });
+      replica = new OrderReplica({ clock: context.host.clock, catalog: catalogClient(context), log, book });
       addOpenRoutes(app, { book, log, replica });
       addOrderRoutes(app, { book, log, replica }, context);
       // Hooks run in reverse order, so the log closes after this.

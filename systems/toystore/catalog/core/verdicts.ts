@@ -50,9 +50,5 @@ export class Verdicts {
 
 function keep<Id>(verdicts: Map<Id, Verdict>, id: Id, verdict: Verdict): void {
   verdicts.set(id, verdict);
-  if (verdicts.size <= limits.verdictsMax) return;
-  for (const oldest of verdicts.keys()) {
-    verdicts.delete(oldest);
-    return;
-  }
+  if (verdicts.size > limits.verdictsMax) verdicts.delete(verdicts.keys().next().value as Id);
 }

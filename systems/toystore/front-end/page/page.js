@@ -26,10 +26,10 @@ function follow() {
   const stream = new EventSource('page/catalog');
   stream.onmessage = ({ data }) => {
     isFollowed = true;
-    say('');
+    showNotice('');
     showToys(JSON.parse(data).data);
   };
-  stream.addEventListener('away', () => say(away));
+  stream.addEventListener('away', () => showNotice(away));
   stream.onerror = () => {
     isFollowed = false;
     // The browser reconnects by itself, unless the request was rejected.
@@ -40,15 +40,15 @@ function follow() {
 /** Polls where no stream gets through, such as behind a proxy that buffers responses. */
 async function refresh() {
   if (!isFollowed) {
-    const { status, data } = await ask('products');
+    const { status, data } = await request('products');
     if (data !== undefined && !isFollowed) showToys(data);
-    if (!isFollowed) say(data !== undefined ? '' : status === undefined ? lost : away);
+    if (!isFollowed) showNotice(data !== undefined ? '' : status === undefined ? lost : away);
   }
   setTimeout(refresh, refreshMs);
 }
 
 /** Shows a banner. An empty text hides it. */
-function say(text) {
+function showNotice(text) {
   const notice = byId('notice');
   notice.hidden = text === '';
   if (notice.textContent !== text) notice.textContent = text;
@@ -91,7 +91,7 @@ function showToy(card, { price, quantity }) {
   const stock = card.querySelector('.stock');
   const text = quantity === 0 ? 'Sold out' : `${quantity} in stock`;
   if (stock.textContent !== text) {
-    // Not on the first sight; taken off and put on again it begins anew.
+    // Removing the class and adding it again restarts the animation. The first value is not animated.
     stock.classList.remove('changed');
     if (stock.textContent !== '') requestAnimationFrame(() => stock.classList.add('changed'));
     stock.textContent = text;
@@ -118,40 +118,40 @@ async function buy(name, card) {
   const text = card.querySelector('input').value;
   const quantity = Number(text);
   if (!/^\d+$/.test(text) || quantity < 1) {
-    tell(card, 'How many? 1 or more.', true);
+    showStatus(card, 'How many? 1 or more.', true);
     return;
   }
   card.dataset.busy = 'true';
   showButton(card);
-  tell(card, 'Buying…');
+  showStatus(card, 'Buying…');
   // A purchase that is retried after an unknown outcome is made only once.
   if (card.dataset.unknown !== text) card.dataset.key = newKey();
   card.dataset.unknown = text;
-  const told = await ask('orders', {
+  const result = await request('orders', {
     method: 'POST',
     headers: { 'content-type': 'application/json', 'idempotency-key': card.dataset.key },
     body: JSON.stringify({ name, quantity }),
   });
-  if (told.isDefinite) delete card.dataset.unknown;
+  if (result.isDefinite) delete card.dataset.unknown;
   delete card.dataset.busy;
   showButton(card);
-  if (told.data === undefined) {
-    tell(card, told.why, true);
+  if (result.data === undefined) {
+    showStatus(card, result.why, true);
     return;
   }
-  const number = told.data.order_number;
-  tell(card, `Bought: order ${number}.`);
-  note({ number, name, quantity });
+  const number = result.data.order_number;
+  showStatus(card, `Bought: order ${number}.`);
+  addPurchase({ number, name, quantity });
 }
 
-function tell(card, text, isBad = false) {
+function showStatus(card, text, isBad = false) {
   const output = card.querySelector('output');
   output.textContent = text;
   output.classList.toggle('bad', isBad);
 }
 
-/** Among what was bought on this visit, the last first. */
-function note({ number, name, quantity }) {
+/** Adds an order to the top of the list of this visit's purchases. */
+function addPurchase({ number, name, quantity }) {
   const line = document.createElement('li');
   for (const text of [`${quantity} × ${name}`, `order ${number}`]) {
     line.append(Object.assign(document.createElement('span'), { textContent: text }));
@@ -175,19 +175,19 @@ async function lookUp(event) {
     return;
   }
   show('Looking…', false);
-  const { status, data, why } = await ask(`orders/${number}`);
+  const { status, data, why } = await request(`orders/${number}`);
   if (data !== undefined) show(`Order ${data.number}: ${data.quantity} × ${data.name}`, false);
   else show(status === 404 ? `There is no order ${number}.` : why, true);
 }
 
 /** Returns the shop's `data`, or `why` it failed, for the user. `isDefinite`: the outcome is final. */
-async function ask(path, options) {
+async function request(path, options) {
   try {
-    const answer = await fetch(path, { ...options, signal: AbortSignal.timeout(requestMs) });
-    const { data, error } = await answer.json();
-    const isDefinite = answer.status < 500;
+    const response = await fetch(path, { ...options, signal: AbortSignal.timeout(requestMs) });
+    const { data, error } = await response.json();
+    const isDefinite = response.status < 500;
     const why = isDefinite ? sentence(error?.message) : `${sentence(error?.message)} ${safeAgain}`;
-    return { status: answer.status, isDefinite, data, why };
+    return { status: response.status, isDefinite, data, why };
   } catch {
     return { isDefinite: false, why: `The shop cannot be reached. ${safeAgain}` };
   }
@@ -195,12 +195,12 @@ async function ask(path, options) {
 
 const safeAgain = 'You can safely press the button again: nothing is bought twice.';
 
-/** `not enough stock` as it is said to people. */
+/** Turns an error message such as `not enough stock` into a sentence. */
 function sentence(text = 'Something went wrong') {
   return `${text[0].toUpperCase()}${text.slice(1)}${text.endsWith('.') ? '' : '.'}`;
 }
 
-/** crypto.randomUUID is there on secure pages only. */
+/** Returns a random key. `crypto.randomUUID` is available only on secure pages. */
 function newKey() {
   return Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) =>
     byte.toString(16).padStart(2, '0'),

@@ -85,7 +85,7 @@ export class Book implements StateMachine {
     switch (command.kind) {
       case 'early-intent':
       case 'intent':
-        return this.#note(command, index);
+        return this.#addIntent(command, index);
       case 'released':
         this.#open.delete(command.request);
         return { kind: 'closed' };
@@ -99,7 +99,7 @@ export class Book implements StateMachine {
    * would treat them as known or settled. So an id is based on the time of the intent, its offset, or on its
    * log position where that time stalls or goes back.
    */
-  #note(intent: Extract<Command, { key: Key }>, index: number): Standing {
+  #addIntent(intent: Extract<Command, { key: Key }>, index: number): Standing {
     const number = this.#keys.find(intent.key);
     if (number !== undefined) return { kind: 'accepted', number };
     const known = this.#pending.get(intent.key);

@@ -4,7 +4,7 @@ import { CatalogQueue } from './catalog-queue.ts';
 import { Purchase, type Stage } from './purchase.ts';
 
 function purchase(stage: Stage): Purchase {
-  return new Purchase({ key: '', name: 'Tux', quantity: 1, stage, request: 1, nowMs: 0 });
+  return new Purchase({ key: '', name: 'Tux', quantity: 1, request: 1 }, stage, 0);
 }
 
 it('prioritizes taking stock without starving releases', () => {
@@ -15,7 +15,7 @@ it('prioritizes taking stock without starving releases', () => {
     queue.add(purchase('wanted'));
     queue.add(purchase('wanted'));
     stages.push(queue.next(0)?.stage);
-    queue.answered(true, 0);
+    queue.completed(true, 0);
   }
   expect(stages.slice(0, -1)).toEqual(Array(limits.takesBeforeRelease).fill('wanted'));
   expect(stages.at(-1)).toBe('releasing');

@@ -38,9 +38,9 @@ export class CatalogQueue {
     return undefined;
   }
 
-  answered(isWell: boolean, nowMs: number): void {
+  completed(isSuccess: boolean, nowMs: number): void {
     this.#inFlight -= 1;
-    this.#size = isWell ? Math.min(limits.catalogInFlightMax, this.#size + 1) : 1;
-    if (!isWell) this.#restUntilMs = nowMs + limits.catalogRestMs;
+    this.#size = isSuccess ? Math.min(limits.catalogInFlightMax, this.#size + 1) : 1;
+    if (!isSuccess) this.#restUntilMs = nowMs + limits.catalogRestMs;
   }
 }

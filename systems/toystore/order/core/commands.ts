@@ -59,26 +59,17 @@ export function encodeCommand(command: Command): Uint8Array {
 /** Throws `MalformedBytes` on what `encodeCommand` does not write. */
 export function decodeCommand(bytes: Uint8Array): Command {
   const reader = new ByteReader(bytes);
-  const kind = oneOf(commandKinds, reader.u8());
-  const isIntent = kind === 'intent' || kind === 'early-intent';
-  const command = isIntent ? readIntent(kind, reader) : readLater(kind, reader);
+  const command = readCommand(reader);
   reader.end();
   return command;
 }
 
-type IntentKind = 'intent' | 'early-intent';
-
-function readIntent(kind: IntentKind, reader: ByteReader): Command {
-  return {
-    kind,
-    key: readKey(reader),
-    name: reader.text(),
-    quantity: reader.varint(),
-    offset: reader.varint(),
-  };
-}
-
-function readLater(kind: Exclude<Command['kind'], IntentKind>, reader: ByteReader): Command {
+function readCommand(reader: ByteReader): Command {
+  const kind = oneOf(commandKinds, reader.u8());
+  if (kind === 'intent' || kind === 'early-intent') {
+    const key = readKey(reader);
+    return { kind, key, name: reader.text(), quantity: reader.varint(), offset: reader.varint() };
+  }
   const request = reader.varint();
   return kind === 'refused' ? { kind, request, why: oneOf(refusals, reader.u8()) } : { kind, request };
 }

@@ -1,14 +1,15 @@
 import type { Command, Key, Refusal, Standing } from './commands.ts';
 
 /** The inputs of the purchase coordinator. Times are monotonic milliseconds of its host. */
-export type CoordinatorEvent =
+export type CoordinatorEvent = CoordinatorInput & { readonly nowMs: number };
+
+export type CoordinatorInput =
   /** This replica leads, and its book has everything that was ever committed. */
-  | { readonly type: 'leading'; readonly nowMs: number }
+  | { readonly type: 'leading' }
   /** This replica is no longer the leader. */
-  | { readonly type: 'following'; readonly nowMs: number }
+  | { readonly type: 'following' }
   | {
-      readonly type: 'asked';
-      readonly nowMs: number;
+      readonly type: 'ordered';
       /** Uniquely identifies the waiting client. */
       readonly ticket: number;
       readonly key: Key;
@@ -20,16 +21,11 @@ export type CoordinatorEvent =
       readonly untilMs: number;
     }
   /** The client with this ticket has stopped waiting. */
-  | { readonly type: 'left'; readonly nowMs: number; readonly ticket: number }
-  /** The result of a `propose` or `ask` effect. */
-  | { readonly type: 'proposed'; readonly nowMs: number; readonly id: number; readonly outcome: Proposal }
-  | {
-      readonly type: 'answered';
-      readonly nowMs: number;
-      readonly id: number;
-      readonly answer: CatalogResult;
-    }
-  | { readonly type: 'tick'; readonly nowMs: number };
+  | { readonly type: 'left'; readonly ticket: number }
+  /** The result of a `propose` or `call-catalog` effect. */
+  | { readonly type: 'proposed'; readonly id: number; readonly outcome: Proposal }
+  | { readonly type: 'catalog-responded'; readonly id: number; readonly result: CatalogResult }
+  | { readonly type: 'tick' };
 
 export type Proposal =
   | { readonly kind: 'applied'; readonly standing: Standing }
@@ -56,12 +52,12 @@ export type CoordinatorEffect =
       readonly ticket: number | undefined;
     }
   | {
-      readonly type: 'ask';
+      readonly type: 'call-catalog';
       readonly id: number;
-      readonly errand: CatalogRequest;
+      readonly request: CatalogRequest;
       readonly ticket: number | undefined;
     }
-  | { readonly type: 'tell'; readonly ticket: number; readonly answer: OrderResult };
+  | { readonly type: 'respond'; readonly ticket: number; readonly result: OrderResult };
 
 /** An idempotent request to the catalog. */
 export type CatalogRequest =

@@ -53,10 +53,6 @@ export class Orders {
   readonly #pages: Page[] = [];
   #length = 0;
 
-  get length(): number {
-    return this.#length;
-  }
-
   /** Appends an order and returns its number. */
   add(name: string, quantity: number): number {
     const number = this.#length++;

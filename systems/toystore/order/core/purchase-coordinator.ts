@@ -13,7 +13,7 @@ import type {
 } from './events.ts';
 import { Purchase, type Stage } from './purchase.ts';
 
-type OrderRequested = Extract<CoordinatorEvent, { type: 'asked' }>;
+type OrderRequested = Extract<CoordinatorEvent, { type: 'ordered' }>;
 
 /**
  * Runs on the leader. It takes each purchase from intent to outcome, through the log and the catalog, and
@@ -62,7 +62,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
       case 'following':
         this.#leave();
         return;
-      case 'asked':
+      case 'ordered':
         this.#order(event);
         return;
       case 'left':
@@ -71,11 +71,11 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
       case 'proposed':
         this.#onProposed(event.id, event.outcome, nowMs);
         return;
-      case 'answered':
-        this.#onResponse(event.id, event.answer, nowMs);
+      case 'catalog-responded':
+        this.#onResponse(event.id, event.result, nowMs);
         return;
       case 'tick':
-        for (const purchase of this.#purchases) this.#goOn(purchase, nowMs);
+        for (const purchase of this.#purchases) this.#advance(purchase, nowMs);
     }
   }
 
@@ -92,11 +92,10 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
 
   #takeOver(nowMs: number): void {
     this.#isLeading = true;
-    for (const { isAbandoned, ...request } of this.#book.open) {
-      const stage = isAbandoned ? 'releasing' : 'wanted';
-      const purchase = new Purchase({ ...request, stage, nowMs });
+    for (const open of this.#book.open) {
+      const purchase = new Purchase(open, open.isAbandoned ? 'releasing' : 'wanted', nowMs);
       this.#purchases.add(purchase);
-      if (isAbandoned) this.#queue.add(purchase);
+      if (open.isAbandoned) this.#queue.add(purchase);
       else this.#byKey.set(purchase.key, purchase);
     }
   }
@@ -112,16 +111,16 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     } else if (known === undefined && this.#purchases.size >= limits.purchasesMax) {
       this.#respond(ticket, { kind: 'failed', why: 'busy' });
     } else {
-      const purchase = known ?? new Purchase({ key, name, quantity, stage: 'noting', request: 0, nowMs });
+      const purchase = known ?? new Purchase({ key, name, quantity, request: 0 }, 'proposing', nowMs);
       purchase.waiting.set(ticket, untilMs);
       this.#byTicket.set(ticket, purchase);
       if (known !== undefined) {
-        this.#goOn(known, nowMs);
+        this.#advance(known, nowMs);
         return;
       }
       this.#purchases.add(purchase);
       this.#byKey.set(key, purchase);
-      this.#propose(purchase, 'noting', { kind: 'intent', key, name, quantity, offset });
+      this.#propose(purchase, 'proposing', { kind: 'intent', key, name, quantity, offset });
     }
   }
 
@@ -135,11 +134,11 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     this.#queue.delete(purchase);
   }
 
-  /** The next step of a purchase without an outcome, if there is one to take now. */
-  #goOn(purchase: Purchase, nowMs: number): void {
+  /** Takes the next step of a purchase without an outcome, if one is possible now. */
+  #advance(purchase: Purchase, nowMs: number): void {
     const { stage, waiting, request } = purchase;
-    if (stage !== 'wanted' && stage !== 'asking' && stage !== 'taken') return;
-    if (isHopeless(purchase, nowMs)) {
+    if (stage !== 'wanted' && stage !== 'reserving' && stage !== 'taken') return;
+    if (hasExpired(purchase, nowMs)) {
       this.#queue.delete(purchase);
       this.#propose(purchase, 'deciding', { kind: 'abandoned', request });
     } else if (waiting.size > 0 && stage === 'taken') {
@@ -154,7 +153,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     if (purchase === undefined) return;
     this.#proposed.delete(id);
     if (outcome.kind === 'applied') this.#onApplied(purchase, outcome.standing, nowMs);
-    else if (purchase.stage === 'noting') {
+    else if (purchase.stage === 'proposing') {
       const isLost = outcome.kind === 'lost';
       this.#end(purchase, isLost ? { kind: 'elsewhere' } : { kind: 'failed', why: outcome.why });
     } else {
@@ -169,7 +168,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
       case 'pending':
         purchase.request = standing.request;
         purchase.stage = 'wanted';
-        this.#goOn(purchase, nowMs);
+        this.#advance(purchase, nowMs);
         return;
       case 'abandoned':
         this.#notifyAll(purchase, { kind: 'failed', why: 'late' });
@@ -190,7 +189,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     const purchase = this.#inFlight.get(id);
     if (purchase === undefined) return;
     this.#inFlight.delete(id);
-    this.#queue.answered(result.kind !== 'unanswered', nowMs);
+    this.#queue.completed(result.kind !== 'unanswered', nowMs);
     // The purchase was abandoned in the meantime.
     if (purchase.awaited !== id) return;
     const { request } = purchase;
@@ -203,7 +202,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
       this.#propose(purchase, 'deciding', { kind: 'abandoned', request });
     } else {
       purchase.stage = result.kind === 'taken' ? 'taken' : 'wanted';
-      this.#goOn(purchase, nowMs);
+      this.#advance(purchase, nowMs);
     }
   }
 
@@ -214,15 +213,15 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
       const id = ++this.#lastId;
       purchase.awaited = id;
       this.#inFlight.set(id, purchase);
-      const errand = this.#errandFor(purchase);
-      this.#effects.push({ type: 'ask', id, errand, ticket: purchase.firstTicket });
+      const request = this.#requestFor(purchase);
+      this.#effects.push({ type: 'call-catalog', id, request, ticket: purchase.firstTicket });
     }
   }
 
-  #errandFor(purchase: Purchase): CatalogRequest {
+  #requestFor(purchase: Purchase): CatalogRequest {
     const { request, name, quantity } = purchase;
     if (purchase.stage === 'releasing') return { kind: 'release', request };
-    purchase.stage = 'asking';
+    purchase.stage = 'reserving';
     return { kind: 'take', request, name, quantity, settledBelow: this.#book.settledBelow };
   }
 
@@ -247,14 +246,14 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     purchase.waiting.clear();
   }
 
-  #respond(ticket: number, answer: OrderResult): void {
+  #respond(ticket: number, result: OrderResult): void {
     this.#byTicket.delete(ticket);
-    this.#effects.push({ type: 'tell', ticket, answer });
+    this.#effects.push({ type: 'respond', ticket, result });
   }
 }
 
 /** Whether a client's deadline has passed, or no client has waited for the purchase for too long. */
-function isHopeless({ waiting, aloneSinceMs }: Purchase, nowMs: number): boolean {
+function hasExpired({ waiting, aloneSinceMs }: Purchase, nowMs: number): boolean {
   if (waiting.size === 0) return nowMs - aloneSinceMs >= limits.orphanMs;
   for (const untilMs of waiting.values()) if (nowMs >= untilMs) return true;
   return false;

@@ -1,16 +1,17 @@
 import type { Key } from './commands.ts';
+import type { OpenRequest } from './snapshot.ts';
 
 /**
  * The stage of a purchase:
- * noting: its intent is proposed but not committed.
+ * proposing: its intent is proposed but not committed.
  * wanted: the stock is to be requested from the catalog, once a client waits for it.
- * asking: the request to the catalog is in flight.
+ * reserving: the request to the catalog is in flight.
  * taken: the stock is reserved, but no client waits any more.
  * deciding: its outcome is proposed but not committed.
  * releasing: it was abandoned; the release of the stock is retried until the catalog confirms it.
  * closing: the record of the release is proposed but not committed.
  */
-export type Stage = 'noting' | 'wanted' | 'asking' | 'taken' | 'deciding' | 'releasing' | 'closing';
+export type Stage = 'proposing' | 'wanted' | 'reserving' | 'taken' | 'deciding' | 'releasing' | 'closing';
 
 /** The leader's volatile state of a request, in addition to the book. */
 export class Purchase {
@@ -29,15 +30,11 @@ export class Purchase {
   /** Whether its acceptance was proposed. It may then commit without this replica learning of it. */
   mayBeAccepted = false;
 
-  constructor(options: {
-    readonly key: Key;
-    readonly name: string;
-    readonly quantity: number;
-    readonly stage: Stage;
-    readonly request: number;
-    readonly nowMs: number;
-  }) {
-    const { key, name, quantity, stage, request, nowMs } = options;
+  constructor(
+    { key, name, quantity, request }: Omit<OpenRequest, 'isAbandoned'>,
+    stage: Stage,
+    nowMs: number,
+  ) {
     this.key = key;
     this.name = name;
     this.quantity = quantity;

@@ -1,10 +1,8 @@
 import { digestOf } from '../../digest.ts';
 import { Book } from '../book.ts';
 import { decodeStanding, encodeCommand } from '../commands.ts';
-import type { CatalogResult, CoordinatorEffect, CoordinatorEvent, OrderResult } from '../events.ts';
+import type { CatalogResult, CoordinatorEffect, CoordinatorInput, OrderResult } from '../events.ts';
 import { PurchaseCoordinator } from '../purchase-coordinator.ts';
-
-type WithoutTime<Event> = Event extends CoordinatorEvent ? Omit<Event, 'nowMs'> : never;
 
 /** A leader's purchase coordinator, for which the test plays the log, the catalog and the clock. */
 export class Scene {
@@ -13,24 +11,24 @@ export class Scene {
   #nowMs = 0;
   #index = 0;
   #proposed: Extract<CoordinatorEffect, { type: 'propose' }>[] = [];
-  #asked: Extract<CoordinatorEffect, { type: 'ask' }>[] = [];
+  #asked: Extract<CoordinatorEffect, { type: 'call-catalog' }>[] = [];
   #news: string[] = [];
 
   constructor() {
     this.step({ type: 'leading' });
   }
 
-  step(event: WithoutTime<CoordinatorEvent>): void {
-    for (const effect of this.coordinator.step({ ...event, nowMs: this.#nowMs } as CoordinatorEvent)) {
+  step(event: CoordinatorInput): void {
+    for (const effect of this.coordinator.step({ ...event, nowMs: this.#nowMs })) {
       this.#news.push(wordsFor(effect));
       if (effect.type === 'propose') this.#proposed.push(effect);
-      if (effect.type === 'ask') this.#asked.push(effect);
+      if (effect.type === 'call-catalog') this.#asked.push(effect);
     }
   }
 
   order(ticket: number, key: string, forMs = 60_000): void {
     const wish = { key: digestOf(key), name: 'Tux', quantity: 1, offset: 0 };
-    this.step({ type: 'asked', ticket, ...wish, untilMs: this.#nowMs + forMs });
+    this.step({ type: 'ordered', ticket, ...wish, untilMs: this.#nowMs + forMs });
   }
 
   tick(afterMs: number): void {
@@ -56,7 +54,7 @@ export class Scene {
   answer(kind: CatalogResult['kind']): number {
     const asked = this.#asked.splice(0);
     const answer: CatalogResult = kind === 'refused' ? { kind, why: 'not-enough-stock' } : { kind };
-    for (const { id } of asked) this.step({ type: 'answered', id, answer });
+    for (const { id } of asked) this.step({ type: 'catalog-responded', id, result: answer });
     return asked.length;
   }
 
@@ -70,13 +68,13 @@ function wordsFor(effect: CoordinatorEffect): string {
   switch (effect.type) {
     case 'propose':
       return `propose ${effect.command.kind}`;
-    case 'ask': {
-      const { errand } = effect;
-      const below = errand.kind === 'take' ? ` below ${errand.settledBelow}` : '';
-      return `${errand.kind} ${errand.request}${below}`;
+    case 'call-catalog': {
+      const { request: call } = effect;
+      const below = call.kind === 'take' ? ` below ${call.settledBelow}` : '';
+      return `${call.kind} ${call.request}${below}`;
     }
-    case 'tell':
-      return `tell ${effect.ticket} ${answerIn(effect.answer)}`;
+    case 'respond':
+      return `tell ${effect.ticket} ${answerIn(effect.result)}`;
   }
 }
 
