@@ -1,52 +1,38 @@
+export { type CausalVerdict, type CausalViolation, checkCausal } from './causal/check.ts';
+export { CausalHistory, type CausalOperation } from './causal/history.ts';
+export type { ViolationKind } from './causal/kind.ts';
+export type { Mark } from './causal/recorder.ts';
+export type { CausalSession, FinalState, Outcome } from './causal/session.ts';
 export {
-  CausalHistory,
-  type CausalOperation,
-  type CausalSession,
-  type CausalVerdict,
-  type CausalViolation,
-  checkCausal,
-  type FinalState,
-  type Mark,
-  type Outcome,
-  type ViolationKind,
-} from './causal/index.ts';
-export type {
-  /** @deprecated Use `Completion`. */
-  Completion as Answer,
-  /** @deprecated Use `KnownOutput`. */
-  KnownOutput as Answered,
-} from './linearizable/index.ts';
-export {
-  type Completion,
-  type CounterExample,
   checkLinearizable,
-  type Effect,
-  type KeyValueInput,
-  type KnownOutput,
-  keyValueModel,
   type LinearizabilityOptions,
   type LinearizabilityVerdict,
-  type Model,
+} from './linearizable/check.ts';
+export type { CounterExample } from './linearizable/counter-example.ts';
+export type {
+  Effect,
+  KnownOutput,
+  /** @deprecated Use `KnownOutput`. */
+  KnownOutput as Answered,
+  Model,
+} from './linearizable/model.ts';
+export { type KeyValueInput, keyValueModel } from './linearizable/models/key-value.ts';
+export {
   type RegisterInput,
   type RegisterOutput,
   type RegisterValue,
   registerModel,
-  type TicketOutput,
-  type TimedOperation,
-  ticketModel,
-} from './linearizable/index.ts';
-export {
-  type Append,
-  checkLog,
-  type FinalLog,
-  type LogCheckOptions,
-  type LogEntry,
-  type LogHistory,
-  type LogVerdict,
-  type LogViolation,
-  type LogViolationKind,
-  type NumberRead,
-} from './log/index.ts';
+} from './linearizable/models/register.ts';
+export { type TicketOutput, ticketModel } from './linearizable/models/tickets.ts';
+export type {
+  Completion,
+  /** @deprecated Use `Completion`. */
+  Completion as Answer,
+  TimedOperation,
+} from './linearizable/operation.ts';
+export { checkLog, type LogCheckOptions, type LogVerdict } from './log/check.ts';
+export type { Append, FinalLog, LogEntry, LogHistory, NumberRead } from './log/history.ts';
+export type { LogViolation, LogViolationKind } from './log/violation.ts';
 export {
   type AppliedRecord,
   type ReplicaState,

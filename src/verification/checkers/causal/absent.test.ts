@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
-import { AbsentReads } from './absent.ts';
+import { settleAbsentReads } from './absent.ts';
 import { Clocks } from './clocks.ts';
 import type { CausalHistory } from './history.ts';
 import { none } from './ints.ts';
@@ -21,12 +21,7 @@ it('infers the same deletes for absent reads as the reference definition', () =>
     const layout = new Layout(history);
     const { source } = readsFrom(layout);
     const before = [...source];
-    const settled = new AbsentReads(
-      layout,
-      source,
-      new Clocks(layout),
-      acknowledgedWrites(layout),
-    ).settle();
+    const settled = settleAbsentReads(layout, source, new Clocks(layout), acknowledgedWrites(layout));
     const expected = settledSource(history);
     expect(settled.type === 'settled', `deletingHistory(${seed})`).toBe(expected !== undefined);
     const saw = [...source].map((write) => (write === none ? untold : write));

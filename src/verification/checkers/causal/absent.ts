@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
 import { code, isUnknown } from './operation.ts';
 import type { Visible } from './visible.ts';
 import { walk } from './walk.ts';
-import { Deletes, unknownWrites } from './writes.ts';
+import { type Deletes, deletesOf, unknownWrites } from './writes.ts';
 
 export type Settled =
   /** `unsettled` are the reads that saw one of several possible deletes. */
@@ -38,36 +38,27 @@ export interface Inexplicable {
  *
  * The check is sound, because nothing is concluded from one of several candidates. It is not complete: trying
  * all combinations of the unsettled reads would take exponential time.
+ *
+ * It computes the clocks, and records in `source` each delete that a read must have seen.
  */
-export class AbsentReads {
-  readonly #setting: Setting;
-
-  constructor(layout: Layout, source: Int32Array, clocks: Clocks, acknowledged: Visible) {
-    const nothing = (): Int32Array => new Int32Array(layout.count).fill(none);
-    const deletes = new Deletes(layout);
-    this.#setting = { layout, source, clocks, acknowledged, deletes, possible: [nothing(), nothing()] };
+export function settleAbsentReads(
+  layout: Layout,
+  source: Int32Array,
+  clocks: Clocks,
+  acknowledged: Visible,
+): Settled {
+  const nothing = (): Int32Array => new Int32Array(layout.count).fill(none);
+  const possible = [nothing(), nothing()] as const;
+  const setting = { layout, source, clocks, acknowledged, deletes: deletesOf(layout), possible };
+  let open = layout.filter((read) => at(layout.code, read) === code.absent);
+  for (let roundsLeft = limits.absentRoundsMax; clocks.sweep(source); roundsLeft--) {
+    open = open.filter((read) => at(source, read) === none);
+    const round = new Round(setting);
+    round.run(open, roundsLeft > 1);
+    if (round.inexplicable.length > 0) return { type: 'inexplicable', reads: round.inexplicable };
+    if (!round.isNew) return { type: 'settled', unsettled: round.unsettled.view().sort() };
   }
-
-  /** Computes the clocks, and records in `source` each delete that a read must have seen. */
-  settle(): Settled {
-    const { source, clocks } = this.#setting;
-    if (!clocks.sweep(source)) return { type: 'cyclic' };
-    let open = this.#open();
-    for (let roundsLeft = limits.absentRoundsMax; ; roundsLeft--) {
-      const round = new Round(this.#setting);
-      round.run(open, roundsLeft > 1);
-      if (round.inexplicable.length > 0) return { type: 'inexplicable', reads: round.inexplicable };
-      if (!round.isNew) return { type: 'settled', unsettled: round.unsettled() };
-      if (!clocks.sweep(source)) return { type: 'cyclic' };
-      open = open.filter((read) => at(source, read) === none);
-    }
-  }
-
-  /** The gets that found nothing and did not report which delete they saw. */
-  #open(): Int32Array {
-    const { layout, source } = this.#setting;
-    return layout.filter((read) => at(layout.code, read) === code.absent && at(source, read) === none);
-  }
+  return { type: 'cyclic' };
 }
 
 /** The input shared by all rounds. */
@@ -91,7 +82,8 @@ class Round {
   isNew = false;
   /** The reads without a possible source, limited to as many as an explanation examines. */
   readonly inexplicable: Inexplicable[] = [];
-  readonly #unsettled = new Ints();
+  /** The reads that saw one of several deletes. */
+  readonly unsettled = new Ints();
 
   constructor(setting: Setting) {
     this.#setting = setting;
@@ -104,21 +96,16 @@ class Round {
   run(reads: Int32Array, mayBeNew: boolean): void {
     const { acknowledged, deletes } = this.#setting;
     const others = reads.filter((read) => !this.#isAsBefore(read));
-    for (const read of reads) if (this.#isAsBefore(read)) this.#unsettled.push(read);
+    for (const read of reads) if (this.#isAsBefore(read)) this.unsettled.push(read);
     walk(this.#layout, others, (key, group) => {
       for (const visible of [acknowledged, this.#unknown, deletes.acknowledged]) visible.enter(key);
       for (const read of group) {
-        if (this.inexplicable.length < limits.cyclesMax) this.#look(read, mayBeNew);
+        if (this.inexplicable.length < limits.cyclesMax) this.#examine(read, mayBeNew);
       }
     });
   }
 
-  /** Reads that saw one of several deletes, ascending. */
-  unsettled(): Int32Array {
-    return this.#unsettled.view().sort();
-  }
-
-  #look(read: number, mayBeNew: boolean): void {
+  #examine(read: number, mayBeNew: boolean): void {
     const { source, possible } = this.#setting;
     const acknowledged = this.#last(this.#setting.acknowledged, read);
     const unknown = this.#last(this.#unknown, read);
@@ -132,7 +119,7 @@ class Round {
     // An operation that is already in the past changes no clock.
     const isNew = another === undefined && !this.#clocks.hasPastOf(read, only);
     if (another !== undefined || (isNew && !mayBeNew)) {
-      this.#unsettled.push(read);
+      this.unsettled.push(read);
       possible[0][read] = only;
       possible[1][read] = another ?? none;
     } else {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { AbsentReads } from './absent.ts';
+import { settleAbsentReads } from './absent.ts';
 import { Clocks } from './clocks.ts';
 import { Layout } from './layout.ts';
 import { readsFrom } from './reads-from.ts';
@@ -14,7 +14,7 @@ it('incremental sweeps give the same vector clocks as one sweep with all sources
     const layout = new Layout(randomHistory(seed, 70));
     const { source, bad } = readsFrom(layout);
     const [known, clocks] = [source.slice(), new Clocks(layout)];
-    const settled = new AbsentReads(layout, source, clocks, acknowledgedWrites(layout)).settle();
+    const settled = settleAbsentReads(layout, source, clocks, acknowledgedWrites(layout));
     if (bad !== undefined || settled.type !== 'settled') continue;
     if (source.some((write, read) => write !== known[read])) swept++;
     const afresh = new Clocks(layout);

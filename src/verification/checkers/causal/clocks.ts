@@ -29,7 +29,10 @@ export class Clocks {
     this.#width = layout.sessionCount;
     this.next = layout.start.slice(0, layout.sessionCount);
     const size = layout.count * this.#width;
-    if (size > limits.clockEntriesMax) throw tooLarge();
+    if (size > limits.clockEntriesMax) {
+      const message = 'So many operations of so many sessions are too much to check at once.';
+      throw new HoldfastError('resource_exhausted', `${message} Check a shorter history.`);
+    }
     this.#entries = new Int32Array(size);
     this.#source = new Int32Array(layout.count);
     this.#hasGrown = new Uint8Array(layout.count);
@@ -72,7 +75,7 @@ export class Clocks {
     return at(this.#entries, operation * this.#width + session);
   }
 
-  /** Whether an operation is a write or in its past. Not for unknown writes: see `Writes`. */
+  /** Whether an operation is a write or in its past. It does not apply to unknown writes. */
   isInPast(operation: number, write: number): boolean {
     return this.entry(write, at(this.#layout.session, operation)) >= operation;
   }
@@ -131,7 +134,7 @@ export class Clocks {
     }
   }
 
-  /** A final state is read after all that was acknowledged. */
+  /** Sets the clocks of the final states, which are read after every acknowledged operation. */
   #end(): void {
     const { start, count, sessionCount } = this.#layout;
     for (let read = at(start, sessionCount); read < count; read++) {
@@ -164,11 +167,4 @@ class Waiters {
       into.push(session);
     }
   }
-}
-
-function tooLarge(): HoldfastError {
-  return new HoldfastError(
-    'resource_exhausted',
-    'So many operations of so many sessions are too much to check at once. Check a shorter history.',
-  );
 }

@@ -5,7 +5,7 @@ import type { Inferred } from './inference.ts';
 import { at } from './ints.ts';
 import { limits } from './limits.ts';
 import { isRead } from './operation.ts';
-import { type Link, pathTo, shortestPath } from './paths.ts';
+import { type Link, pathFrom, pathTo } from './paths.ts';
 import { Search } from './search.ts';
 
 /**
@@ -17,10 +17,10 @@ export function conflict(graph: Graph, inferred: Inferred, cycle: readonly numbe
   for (const index of startsOf(inferred, new Set(cycle))) {
     const [from, to] = [inferred.from.at(index), inferred.to.at(index)];
     const linksMax = best === undefined ? graph.count : best.orders.length - 1;
-    const path = shortestPath(graph, to, from, { along: 'everything', linksMax });
-    if (path === undefined) continue;
+    const search = new Search(graph, from, 'back', { withInferred: true }).widen(linksMax, to);
+    if (!search.hasFound(to)) continue;
     const why = { type: 'inferred', read: inferred.read.at(index) } as const;
-    const first = [{ from, to, why }, ...path].map((link) => orderOf(graph, link));
+    const first = [{ from, to, why }, ...pathFrom(graph, search, to)].map((link) => orderOf(graph, link));
     const orders = sharing(graph, shortened(graph, first));
     if (orders.filter(({ past }) => past !== undefined).length < 2) continue;
     if (best === undefined || sizeOf(orders) < sizeOf(best.orders)) best = { type: 'conflict', orders };
@@ -34,8 +34,7 @@ export function conflict(graph: Graph, inferred: Inferred, cycle: readonly numbe
  */
 function orderOf(graph: Graph, link: Link, shown: ReadonlySet<number> = new Set()): Order {
   if (link.why.type !== 'inferred') return { link };
-  const search = new Search(graph, link.from, 'on');
-  search.widenAll(graph.count);
+  const search = new Search(graph, link.from, 'on').widen(graph.count);
   let best: readonly Link[] | undefined;
   let bestSize = Number.POSITIVE_INFINITY;
   for (const read of graph.readersOf(link.to)) {
@@ -67,14 +66,14 @@ function shortened(graph: Graph, orders: readonly Order[]): readonly Order[] {
     if (!isFollowed || !isOfOneKey(graph, link.from, next.to)) continue;
     const direct = orderOf(graph, { ...next, from: link.from });
     const others = orders.filter((order) => order.link !== link && order.link !== next);
-    const shorter = [direct, ...turned(others, next.to)];
+    const shorter = [direct, ...rotated(others, next.to)];
     if (sizeOf(shorter) < sizeOf(orders)) return shortened(graph, shorter);
   }
   return orders;
 }
 
 /** Rotates a cycle of orders so that it starts at the given operation. */
-function turned(orders: readonly Order[], from: number): readonly Order[] {
+function rotated(orders: readonly Order[], from: number): readonly Order[] {
   const first = orders.findIndex(({ link }) => link.from === from);
   return [...orders.slice(first), ...orders.slice(0, first)];
 }

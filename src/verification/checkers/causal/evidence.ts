@@ -4,7 +4,7 @@ import type { Graph } from './graph.ts';
 import { at } from './ints.ts';
 import { limits } from './limits.ts';
 import { isDelete, isRead } from './operation.ts';
-import { type Link, pathFrom, shortestPath } from './paths.ts';
+import { type Link, pathFrom } from './paths.ts';
 import { Search } from './search.ts';
 
 /** The proof that a history is inconsistent: a few operations, and why each precedes the next. */
@@ -48,18 +48,18 @@ export function circular(graph: Graph, reads: Iterable<number>): Evidence {
     if (best !== undefined && ++tried > limits.cyclesMax) break;
     const write = at(graph.source, read);
     const linksMax = (best?.length ?? graph.count + 1) - 2;
-    const path = happensBefore(graph, read, write, linksMax);
-    if (path !== undefined) best = [{ from: write, to: read, why: { type: 'reads-from' } }, ...path];
+    const search = new Search(graph, write, 'back').widen(linksMax, read);
+    if (!search.hasFound(read)) continue;
+    best = [{ from: write, to: read, why: { type: 'reads-from' } }, ...pathFrom(graph, search, read)];
   }
-  return { type: 'circular', links: must(best, 'a cycle through what could not be taken') };
+  return { type: 'circular', links: must(best, 'a cycle among the reads that the sweep did not reach') };
 }
 
-/** The shortest of the proofs that a value is in the past of a read that found nothing. */
+/** Returns the shortest proof that a value is in the past of a read that found nothing. */
 export function lost(graph: Graph, reads: readonly Inexplicable[]): Evidence {
   let best: readonly Link[] | undefined;
   for (const { read, values } of reads) {
-    const search = new Search(graph, read, 'back');
-    search.widenAll((best?.length ?? graph.count + 1) - 1);
+    const search = new Search(graph, read, 'back').widen((best?.length ?? graph.count + 1) - 1);
     for (const value of isEverDeleted(graph, read) ? values : writesOf(graph, read)) {
       const isBetter = search.hasFound(value) && search.linksTo(value) < (best?.length ?? graph.count);
       if (isBetter) best = pathFrom(graph, search, value);
@@ -79,13 +79,4 @@ function* writesOf({ layout }: Graph, read: number): Iterable<number> {
 export function isEverDeleted({ layout }: Graph, operation: number): boolean {
   const key = at(layout.key, operation);
   return layout.code.some((kind, other) => isDelete(kind) && at(layout.key, other) === key);
-}
-
-function happensBefore(
-  graph: Graph,
-  from: number,
-  to: number,
-  linksMax: number,
-): readonly Link[] | undefined {
-  return shortestPath(graph, from, to, { along: 'happens-before', linksMax });
 }

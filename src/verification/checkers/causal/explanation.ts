@@ -1,17 +1,11 @@
 import { must, unreachable } from '../../../foundation/std/index.ts';
 import { type Evidence, isEverDeleted, type Order, type Overwritten } from './evidence.ts';
 import type { Graph } from './graph.ts';
-import { kindOf, meanings } from './kind.ts';
 import { OperationText } from './operation-text.ts';
 import type { Link } from './paths.ts';
 
-/** Explains a violation: its name, the operations that show it, and how they contradict each other. */
-export function explain(graph: Graph, evidence: Evidence): readonly string[] {
-  const kind = kindOf(graph, evidence);
-  return [`${kind}: ${meanings[kind]}`, ...new Explanation(graph).of(evidence)];
-}
-
-class Explanation {
+/** Explains a violation: the operations that show it, and how they contradict each other. */
+export class Explanation {
   readonly #graph: Graph;
   readonly #text: OperationText;
 

@@ -1,15 +1,16 @@
+import type { Evidence } from './evidence.ts';
 import { at } from './ints.ts';
 import type { Layout } from './layout.ts';
 import { code } from './operation.ts';
 
-/** Two final states that differ in what they hold for a key, if there are such. */
-export function differing(layout: Layout): readonly [one: number, other: number] | undefined {
+/** Finds two final states that differ in their value for a key. */
+export function divergence(layout: Layout): Evidence | undefined {
   const first = new Map<number, number>();
   for (let read = at(layout.start, layout.sessionCount); read < layout.count; read++) {
     const key = at(layout.key, read);
     const other = first.get(key);
     if (other === undefined) first.set(key, read);
-    else if (!isSame(layout, other, read)) return [other, read];
+    else if (!isSame(layout, other, read)) return { type: 'diverged', one: other, other: read };
   }
   return undefined;
 }

@@ -1,8 +1,7 @@
-import { grouping } from './grouping.ts';
+import { type Grouping, grouping } from './grouping.ts';
 import type { Inferred } from './inference.ts';
 import { at, none } from './ints.ts';
 import type { Layout } from './layout.ts';
-import { Readers } from './readers.ts';
 
 /**
  * The orders that every commit order must have: session order, reads-from and what was inferred, as the
@@ -20,9 +19,14 @@ export class Graph {
   /** Where the inferred predecessors of each operation begin. */
   readonly #first: Int32Array;
   /** Built lazily, because only the explanation of a violation searches from a write to its reads. */
-  #readers: Readers | undefined;
+  #readers: Grouping | undefined;
 
-  constructor(layout: Layout, source: Int32Array, unsettled: Int32Array, inferred?: Inferred) {
+  constructor(
+    layout: Layout,
+    source: Int32Array,
+    unsettled: Int32Array = new Int32Array(0),
+    inferred?: Inferred,
+  ) {
     this.layout = layout;
     this.source = source;
     this.unsettled = unsettled;
@@ -51,10 +55,14 @@ export class Graph {
 
   /** Returns the reads that saw this write. For a stand-in delete, that is the read that it represents. */
   readersOf(operation: number): Int32Array {
-    const standIn = operation - this.layout.count;
+    const { count } = this.layout;
+    const standIn = operation - count;
     if (standIn >= 0) return this.unsettled.subarray(standIn, standIn + 1);
-    this.#readers ??= new Readers(this.layout, this.source);
-    return this.#readers.of(operation);
+    // Reads that saw no write of the history form a last group, which is never visited.
+    const groupOf = (write: number): number => (write >= 0 && write < count ? write : count);
+    this.#readers ??= grouping(this.source.map(groupOf), count + 1);
+    const { order, start } = this.#readers;
+    return order.subarray(at(start, operation), at(start, operation + 1));
   }
 
   isOperation(operation: number): boolean {

@@ -1,8 +1,7 @@
 import { HoldfastError, unreachable } from '../../../foundation/std/index.ts';
 import { none } from './ints.ts';
 import { limits } from './limits.ts';
-import type { Mark } from './recorder.ts';
-import { type Columns, Recorder } from './recorder.ts';
+import { type Columns, type Mark, Recorder } from './recorder.ts';
 import { CausalSession, type FinalState, type Outcome } from './session.ts';
 
 export type CausalOperation =

@@ -22,81 +22,28 @@ export interface Inferred {
  * is represented by a stand-in delete, numbered after the operations. The read's past comes before the
  * stand-in, which comes before any value returned by a read that has this read in its past. It is not ordered
  * against other deletes, since it may be one of them.
+ *
+ * @param source For an unsettled read, the stand-in for the delete that it saw.
  */
-export class Inference {
-  readonly #layout: Layout;
-  readonly #source: Int32Array;
-  readonly #clocks: Clocks;
-  readonly #acknowledged: Visible;
-  readonly #unknown: Visible;
-  readonly #seenDeletes: Visible;
-  readonly #unsettled: Int32Array;
-  readonly #from = new Ints();
-  readonly #to = new Ints();
-  readonly #read = new Ints();
-
-  /**
-   * @param source Of an unsettled read: the delete that stands for what it saw.
-   * @param acknowledged The acknowledged writes.
-   */
-  constructor(
-    layout: Layout,
-    source: Int32Array,
-    clocks: Clocks,
-    acknowledged: Visible,
-    unsettled: Int32Array,
-  ) {
-    this.#layout = layout;
-    this.#source = source;
-    this.#clocks = clocks;
-    this.#unsettled = unsettled;
-    this.#acknowledged = acknowledged;
-    this.#unknown = unknownWrites(layout, source);
-    const inPast = unsettled.filter((read) => !layout.isFinal(read));
-    this.#seenDeletes = new Visible(
-      layout,
-      inPast,
-      inPast.map((read) => at(source, read)),
-    );
-  }
-
-  infer(): Inferred {
-    const { count } = this.#layout;
-    walk(
-      this.#layout,
-      this.#layout.filter((read) => at(this.#source, read) !== none && at(this.#source, read) < count),
-      (key, reads) => {
-        this.#before(this.#acknowledged, key, reads);
-        this.#before(this.#unknown, key, reads);
-        this.#before(this.#seenDeletes, key, reads.filter(this.#hasSeenValue));
-      },
-    );
-    walk(this.#layout, this.#boundReads(), (key, reads) => {
-      this.#before(this.#acknowledged, key, reads);
-      this.#before(this.#unknown, key, reads);
-    });
-    return { from: this.#from, to: this.#to, read: this.#read };
-  }
-
-  /**
-   * Returns the reads whose stand-in precedes some write. The others, which are most, cannot be on a cycle,
-   * so their predecessors are omitted.
-   */
-  #boundReads(): Int32Array {
-    const isBound = new Uint8Array(this.#unsettled.length);
-    for (let index = 0; index < this.#from.length; index++) {
-      const standIn = this.#from.at(index) - this.#layout.count;
-      if (standIn >= 0) isBound[standIn] = 1;
-    }
-    return this.#unsettled.filter((_, standIn) => isBound[standIn] === 1);
-  }
+export function inferOrders(
+  layout: Layout,
+  source: Int32Array,
+  clocks: Clocks,
+  acknowledged: Visible,
+  unsettled: Int32Array,
+): Inferred {
+  const { count } = layout;
+  const inferred = { from: new Ints(), to: new Ints(), read: new Ints() };
+  const unknown = unknownWrites(layout, source);
+  const inPast = unsettled.filter((read) => !layout.isFinal(read));
+  const seenDeletes = new Visible(layout, inPast, source);
 
   /**
    * Orders the writes visible in the past of reads, all of one key and session, before the writes that those
    * reads saw. This is the checker's innermost loop. It works run by run, so that its cursors stay in
    * registers.
    */
-  #before(visible: Visible, key: number, reads: Int32Array): void {
+  function orderBefore(visible: Visible, key: number, reads: Int32Array): void {
     const { where, writes } = visible;
     const runEnd = at(visible.first, key + 1);
     for (let run = at(visible.first, key); run < runEnd; run++) {
@@ -106,24 +53,35 @@ export class Inference {
       let cursor = start;
       for (let index = 0; index < reads.length; index++) {
         const read = at(reads, index);
-        const entry = this.#clocks.entry(read, session);
+        const entry = clocks.entry(read, session);
         while (cursor < end && at(where, cursor) <= entry) cursor++;
         if (cursor === start) continue;
-        const seen = at(this.#source, read);
+        const seen = at(source, read);
         // Happens-before already implies this order, through the point where the write is visible.
-        const isSaid =
-          seen < this.#layout.count && at(where, cursor - 1) <= this.#clocks.entry(seen, session);
-        if (!isSaid && at(writes, cursor - 1) !== seen) this.#add(at(writes, cursor - 1), seen, read);
+        const isImplied = seen < count && at(where, cursor - 1) <= clocks.entry(seen, session);
+        if (isImplied || at(writes, cursor - 1) === seen) continue;
+        inferred.from.push(at(writes, cursor - 1));
+        inferred.to.push(seen);
+        inferred.read.push(read);
       }
     }
   }
 
-  #add(from: number, to: number, read: number): void {
-    this.#from.push(from);
-    this.#to.push(to);
-    this.#read.push(read);
-  }
+  const hasSeenValue = (read: number): boolean => !isDelete(at(layout.code, at(source, read)));
+  const settled = layout.filter((read) => at(source, read) !== none && at(source, read) < count);
+  walk(layout, settled, (key, reads) => {
+    orderBefore(acknowledged, key, reads);
+    orderBefore(unknown, key, reads);
+    orderBefore(seenDeletes, key, reads.filter(hasSeenValue));
+  });
 
-  readonly #hasSeenValue = (read: number): boolean =>
-    !isDelete(at(this.#layout.code, at(this.#source, read)));
+  // Most stand-ins precede no write. They cannot be on a cycle, so their predecessors are omitted.
+  const precedesWrite = new Uint8Array(unsettled.length);
+  for (const from of inferred.from.view()) if (from >= count) precedesWrite[from - count] = 1;
+  const bound = unsettled.filter((_, standIn) => precedesWrite[standIn] === 1);
+  walk(layout, bound, (key, reads) => {
+    orderBefore(acknowledged, key, reads);
+    orderBefore(unknown, key, reads);
+  });
+  return inferred;
 }

@@ -9,7 +9,7 @@ export function at(array: Int32Array, index: number): number {
   return array[index] as number;
 }
 
-/** A growing list of whole numbers, four bytes each: a million operations are a few of these. */
+/** A growable list of 32-bit integers, which keeps a history of millions of operations compact. */
 export class Ints {
   #array = new Int32Array(256);
   #length = 0;

@@ -32,8 +32,8 @@ export class OperationText {
   /** Whether the delete that this read saw was inferred, because the store did not report it. */
   isSettled(operation: number): boolean {
     const { layout, source } = this.#graph;
-    const isUntold = at(layout.code, operation) === code.absent && at(layout.mark, operation) === none;
-    return isUntold && this.#graph.isOperation(at(source, operation));
+    const isUnreported = at(layout.code, operation) === code.absent && at(layout.mark, operation) === none;
+    return isUnreported && this.#graph.isOperation(at(source, operation));
   }
 
   #called(operation: number): string {

@@ -40,10 +40,8 @@ function staleReads(graph: Graph, inferred: Inferred, clocks: Clocks): ReadonlyS
 function shortestProof(graph: Graph, read: number, linksMax: number): Overwritten | undefined {
   const { key, code, count } = graph.layout;
   const seen = at(graph.source, read);
-  const later = new Search(graph, seen, 'on');
-  const past = new Search(graph, read, 'back');
-  later.widenAll(linksMax - 1);
-  past.widenAll(linksMax - 1);
+  const later = new Search(graph, seen, 'on').widen(linksMax - 1);
+  const past = new Search(graph, read, 'back').widen(linksMax - 1);
   let best: number | undefined;
   let bestLinks = linksMax + 1;
   for (let write = 0; write < count; write++) {

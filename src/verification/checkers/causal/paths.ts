@@ -1,5 +1,5 @@
 import type { Graph } from './graph.ts';
-import { byRead, Search } from './search.ts';
+import { byRead, type Search } from './search.ts';
 
 /** Why one operation comes before another. */
 export type Why =
@@ -16,24 +16,6 @@ export interface Link {
   readonly why: Why;
 }
 
-export interface PathOptions {
-  /** Along happens-before alone, or with the orders that were inferred. */
-  readonly along: 'happens-before' | 'everything';
-  readonly linksMax: number;
-}
-
-/** A shortest path between two operations, or undefined when there is none within so many links. */
-export function shortestPath(
-  graph: Graph,
-  from: number,
-  to: number,
-  { along, linksMax }: PathOptions,
-): readonly Link[] | undefined {
-  const search = new Search(graph, to, 'back', along === 'everything');
-  search.widenTo(from, linksMax);
-  return search.hasFound(from) ? pathFrom(graph, search, from) : undefined;
-}
-
 /** The path from an operation that a backward search found to the search's origin. */
 export function pathFrom(graph: Graph, search: Search, from: number): readonly Link[] {
   const links: Link[] = [];
@@ -48,11 +30,8 @@ export function pathFrom(graph: Graph, search: Search, from: number): readonly L
 export function pathTo(graph: Graph, search: Search, to: number): readonly Link[] {
   const links: Link[] = [];
   for (let operation = to; search.linksTo(operation) > 0; operation = search.nearer(operation)) {
-    links.push({
-      from: search.nearer(operation),
-      to: operation,
-      why: why(graph, operation, search.how(operation)),
-    });
+    const from = search.nearer(operation);
+    links.push({ from, to: operation, why: why(graph, operation, search.how(operation)) });
   }
   return links.reverse();
 }

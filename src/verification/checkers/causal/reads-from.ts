@@ -1,18 +1,14 @@
+import type { Evidence } from './evidence.ts';
 import { at, none } from './ints.ts';
 import type { Layout } from './layout.ts';
 import { code, isDelete, isRead } from './operation.ts';
 
-/** Violations that a single read shows by itself. */
-export type BadRead =
-  | { readonly type: 'unwritten'; readonly read: number }
-  | { readonly type: 'wrong-key'; readonly read: number; readonly write: number };
-
 /**
  * Computes the relation `wr`: for each read, the write whose value it returned. A read that found nothing has
  * a writer only if the store reported which delete it saw; the others have `none`, and absent.ts examines
- * them.
+ * them. `bad` is a violation that a single read shows by itself.
  */
-export function readsFrom(layout: Layout): { readonly source: Int32Array; readonly bad?: BadRead } {
+export function readsFrom(layout: Layout): { readonly source: Int32Array; readonly bad?: Evidence } {
   const source = new Int32Array(layout.count).fill(none);
   for (let read = 0; read < layout.count; read++) {
     const mark = at(layout.mark, read);

@@ -32,8 +32,8 @@ export class Search {
   readonly #edge: Int32Array;
   #hasFoundFinals = false;
 
-  /** @param withInferred Along inferred orders as well as happens-before; only back. */
-  constructor(graph: Graph, origin: number, direction: Direction, withInferred = false) {
+  /** `withInferred` makes a backward search follow the inferred orders as well as happens-before. */
+  constructor(graph: Graph, origin: number, direction: Direction, { withInferred = false } = {}) {
     const { start } = graph.layout;
     this.#graph = graph;
     this.#direction = direction;
@@ -66,17 +66,17 @@ export class Search {
     return at(this.#how, operation);
   }
 
-  /** Expands the search until the operation is found, or nothing is left within `linksMax` links. */
-  widenTo(operation: number, linksMax: number): void {
-    for (let links = 0; links < linksMax && !this.hasFound(operation); links++) this.#widen();
-  }
-
-  widenAll(linksMax: number): void {
-    for (let links = 0; links < linksMax && this.#taken < this.#found; links++) this.#widen();
+  /** Expands the search until nothing is left within `linksMax` links, or until it finds `target`. */
+  widen(linksMax: number, target?: number): this {
+    for (let links = 0; links < linksMax && this.#taken < this.#found; links++) {
+      if (target !== undefined && this.hasFound(target)) break;
+      this.#widenOnce();
+    }
+    return this;
   }
 
   /** Expands the search by one link. */
-  #widen(): void {
+  #widenOnce(): void {
     for (const end = this.#found; this.#taken < end; this.#taken++) {
       const operation = at(this.#queue, this.#taken);
       if (this.#direction === 'back') this.#widenBack(operation);

@@ -21,16 +21,13 @@ export class Visible {
   readonly #cursor: Int32Array;
 
   /**
-   * @param where The operations at which the writes can be seen, ascending: the writes themselves, or reads
-   *   of them. They give the key and the session.
+   * @param where The operations at which the writes can be seen, ascending. They give the key and the session.
+   * @param source If they are reads, the write that each saw. Without it, they are the writes themselves.
    */
-  constructor(layout: Layout, where: Int32Array, writes: Int32Array) {
-    const { order } = grouping(
-      where.map((operation) => at(layout.key, operation)),
-      layout.keyCount,
-    );
-    this.where = order.map((index) => at(where, index));
-    this.writes = order.map((index) => at(writes, index));
+  constructor(layout: Layout, where: Int32Array, source?: Int32Array) {
+    const keys = where.map((operation) => at(layout.key, operation));
+    this.where = grouping(keys, layout.keyCount).order.map((index) => at(where, index));
+    this.writes = source === undefined ? this.where : this.where.map((read) => at(source, read));
     this.first = new Int32Array(layout.keyCount + 1);
     const start: number[] = [];
     let key = none;

@@ -3,10 +3,9 @@ import { at } from './ints.ts';
 import type { Layout } from './layout.ts';
 
 /**
- * Goes through some reads, in ascending order: those of one key after those of another, and of each key those
- * of one session after those of another. `visit` is called for each such group. Within it clocks only grow,
- * and what looks for the last write in a clock's reach only moves forward (AWDIT, section 4: this makes it
- * O(n k)). Keys come first since what belongs to one key, clocks included, fits a processor's cache.
+ * Groups ascending reads by key and then by session, and calls `visit` for each group. Within a group clocks
+ * only grow, so the cursor that finds the last write in a clock's past only moves forward (AWDIT, section 4:
+ * this makes it O(n k)). Keys come first since one key's data, clocks included, fits a processor's cache.
  */
 export function walk(
   layout: Layout,

@@ -1,14 +1,13 @@
-import { at, Ints, none } from './ints.ts';
+import { at, none } from './ints.ts';
 import type { Layout } from './layout.ts';
-import { code, isDelete, isRead, isUnknown } from './operation.ts';
+import { code, isRead, isUnknown } from './operation.ts';
 import { Visible } from './visible.ts';
 
 /** The acknowledged writes, which are visible from their place in their session. */
 export function acknowledgedWrites(layout: Layout): Visible {
   const isSeen = (operation: number): boolean =>
     !isRead(at(layout.code, operation)) && !isUnknown(at(layout.code, operation));
-  const writes = layout.filter(isSeen);
-  return new Visible(layout, writes, writes);
+  return new Visible(layout, layout.filter(isSeen));
 }
 
 /** The unknown writes, which are visible only where they were read. */
@@ -18,34 +17,16 @@ export function unknownWrites(layout: Layout, source: Int32Array): Visible {
     const isSeen = write !== none && write < layout.count && isUnknown(at(layout.code, write));
     return isSeen && !layout.isFinal(operation);
   });
-  return new Visible(
-    layout,
-    readAt,
-    readAt.map((read) => at(source, read)),
-  );
+  return new Visible(layout, readAt, source);
 }
 
-/** The deletes of each key: those that were acknowledged, and the others. */
-export class Deletes {
-  readonly acknowledged: Visible;
-  readonly unknown: ReadonlyMap<number, readonly number[]>;
+export type Deletes = ReturnType<typeof deletesOf>;
 
-  constructor(layout: Layout) {
-    const acknowledged = new Ints();
-    const unknown = new Map<number, number[]>();
-    for (let operation = 0; operation < layout.count; operation++) {
-      const kind = at(layout.code, operation);
-      if (!isDelete(kind)) continue;
-      if (kind === code.delete) {
-        acknowledged.push(operation);
-        continue;
-      }
-      const key = at(layout.key, operation);
-      const ofKey = unknown.get(key);
-      if (ofKey === undefined) unknown.set(key, [operation]);
-      else ofKey.push(operation);
-    }
-    this.acknowledged = new Visible(layout, acknowledged.view(), acknowledged.view());
-    this.unknown = unknown;
-  }
+/** Returns the acknowledged deletes, and the unknown ones by key. */
+export function deletesOf(layout: Layout) {
+  const ofKind = (kind: number) => layout.filter((operation) => at(layout.code, operation) === kind);
+  return {
+    acknowledged: new Visible(layout, ofKind(code.delete)),
+    unknown: Map.groupBy(ofKind(code.unknownDelete), (operation) => at(layout.key, operation)),
+  };
 }

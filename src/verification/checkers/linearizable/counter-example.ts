@@ -2,7 +2,7 @@ import { cut, draw } from './diagram.ts';
 import { limits } from './limits.ts';
 import type { Model } from './model.ts';
 import type { TimedOperation } from './operation.ts';
-import { type Core, letOff, Shrink, stuckOf } from './shrink.ts';
+import { asPending, type Core, Shrink, stuckOf } from './shrink.ts';
 
 export interface CounterExample<Input, Output> {
   /** A few operations that are not linearizable, in the order of their calls. */
@@ -67,7 +67,7 @@ function replay<State, Input, Output>(
   let state = model.initial();
   for (const operation of best) {
     const { input, answer } = operation;
-    order.push(model.step(state, input, answer) === undefined ? letOff(operation) : operation);
+    order.push(model.step(state, input, answer) === undefined ? asPending(operation) : operation);
     state = model.step(state, input, kept.has(operation) ? answer : undefined) as State;
   }
   return { order, state };

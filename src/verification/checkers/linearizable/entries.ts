@@ -75,7 +75,7 @@ export class EntryList {
     this.#unlink(call);
   }
 
-  /** Puts back the one that was taken out last. */
+  /** Restores the operation that was removed last. */
   unlift(operation: number): void {
     const call = this.callOf(operation);
     this.#relink(call);

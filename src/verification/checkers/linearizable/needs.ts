@@ -36,7 +36,7 @@ export class Needs<State, Input, Output> {
     return this.#steps;
   }
 
-  /** The groups, in order, of which one may be placed right before one of those that wait. */
+  /** Returns, in order, the groups whose next operation may be placed right before a waiting one. */
   groupsFor(waiting: readonly number[]): readonly number[] {
     if (waiting.length === 0) return [];
     if (this.#written === undefined) return this.#all;

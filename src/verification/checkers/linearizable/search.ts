@@ -102,9 +102,9 @@ export class Search<State, Input, Output> {
   #try(operation: number, group: number): boolean {
     const { input, answer } = this.#at(operation);
     const effect = this.#effectOf(operation);
-    const isInVain = effect === 'overwrites' && (this.#moves.at(-1)?.group ?? none) !== none;
+    const isRedundant = effect === 'overwrites' && (this.#moves.at(-1)?.group ?? none) !== none;
     // An operation that only observes would have been placed already.
-    if (effect === 'observes' || isInVain) return false;
+    if (effect === 'observes' || isRedundant) return false;
     this.#steps++;
     const state = this.#model.step(this.#state, input, answer);
     if (state === undefined) return false;
@@ -174,7 +174,7 @@ export class Search<State, Input, Output> {
 
   /** Takes back the last choice and what followed from it; undefined when there was none. */
   #undo(): Move<State> | undefined {
-    this.#note();
+    this.#keepBest();
     for (;;) {
       const move = this.#moves.pop();
       if (move === undefined) return undefined;
@@ -191,7 +191,7 @@ export class Search<State, Input, Output> {
   }
 
   /** Keeps the longest order; only what differs is copied. */
-  #note(): void {
+  #keepBest(): void {
     if (this.#placed <= this.#bestPlaced) return;
     this.#bestPlaced = this.#placed;
     this.#best.length = this.#asBest;

@@ -3,7 +3,7 @@ import type { Prng } from '../../../foundation/std/index.ts';
 import type { Model } from './model.ts';
 import type { TimedOperation } from './operation.ts';
 import { Search } from './search.ts';
-import { letOff, Shrink } from './shrink.ts';
+import { asPending, Shrink } from './shrink.ts';
 import type { AtomicObject } from './testing/atomic-object.ts';
 import { models, randomHistory, registerOf, storeOf, ticketsOf } from './testing/random-history.ts';
 import { isLinearizable, longestOrder } from './testing/reference.ts';
@@ -44,7 +44,7 @@ function check<State, Input, Output>(
 ): void {
   const { kept, best } = new Shrink(model, part, longest).run();
   const withKept = (isKept: (operation: TimedOperation<Input, Output>) => boolean) =>
-    part.map((operation) => (isKept(operation) ? operation : letOff(operation)));
+    part.map((operation) => (isKept(operation) ? operation : asPending(operation)));
   expect(
     isLinearizable(
       model,
@@ -67,7 +67,7 @@ function check<State, Input, Output>(
     ),
   );
   const states: (State | undefined)[] = [model.initial()];
-  for (const { input, answer } of best.map((each) => (kept.has(each) ? each : letOff(each)))) {
+  for (const { input, answer } of best.map((each) => (kept.has(each) ? each : asPending(each)))) {
     states.push(model.step(states.at(-1) as State, input, answer));
   }
   expect(states, text).not.toContain(undefined);

@@ -37,8 +37,8 @@ export class Shrink<State, Input, Output> {
   run(): Core<Input, Output> {
     this.#narrow();
     // Observing operations go first, because without them little is left for pending ones to explain.
-    this.#letOffAll(({ input, answer }) => this.#model.effect(input, answer) === 'observes');
-    this.#letOffAll(() => true);
+    this.#minimize(({ input, answer }) => this.#model.effect(input, answer) === 'observes');
+    this.#minimize(() => true);
     return this.#core;
   }
 
@@ -55,19 +55,19 @@ export class Shrink<State, Input, Output> {
   }
 
   /** Treats as many of the selected operations as possible as pending, in ever smaller chunks. */
-  #letOffAll(isMeant: (operation: TimedOperation<Input, Output>) => boolean): void {
-    let meant = [...this.#core.kept].filter(isMeant);
-    for (let size = meant.length; size >= 1; ) {
-      const before = meant.length;
-      for (let start = 0; start < meant.length; ) {
+  #minimize(isSelected: (operation: TimedOperation<Input, Output>) => boolean): void {
+    let selected = [...this.#core.kept].filter(isSelected);
+    for (let size = selected.length; size >= 1; ) {
+      const before = selected.length;
+      for (let start = 0; start < selected.length; ) {
         if (this.#stepsLeft <= 0) return;
-        const chunk = new Set(meant.slice(start, start + size));
+        const chunk = new Set(selected.slice(start, start + size));
         const fewer = [...this.#core.kept].filter((operation) => !chunk.has(operation));
-        if (this.#isWrong(fewer)) meant = meant.filter((operation) => !chunk.has(operation));
+        if (this.#isWrong(fewer)) selected = selected.filter((operation) => !chunk.has(operation));
         else start += size;
       }
       if (size > 1) size >>= 1;
-      else if (meant.length === before) break;
+      else if (selected.length === before) break;
     }
   }
 
@@ -78,7 +78,7 @@ export class Shrink<State, Input, Output> {
     const kept = new Set(operations);
     const search = new Search(
       this.#model,
-      this.#part.map((operation) => (kept.has(operation) ? operation : letOff(operation))),
+      this.#part.map((operation) => (kept.has(operation) ? operation : asPending(operation))),
     );
     const finding = search.run(this.#stepsLeft * limits.shrinkTryShare);
     this.#stepsLeft -= search.steps;
@@ -106,10 +106,7 @@ export function stuckOf<Input, Output>({ kept, best }: Core<Input, Output>): Tim
 }
 
 /** Returns the operation with an unknown outcome. */
-export function letOff<Input, Output>({
-  client,
-  callMs,
-  input,
-}: TimedOperation<Input, Output>): TimedOperation<Input, Output> {
+export function asPending<Input, Output>(operation: TimedOperation<Input, Output>): typeof operation {
+  const { client, callMs, input } = operation;
   return { client, callMs, input };
 }
