@@ -93,47 +93,38 @@ export interface Sender {
 export function encodeMessage(message: Message, { id, mark }: Sender): Uint8Array {
   writer.varint(id);
   writer.varint(mark);
+  if (message.kind !== 'recall') writer.varint(message.term);
   switch (message.kind) {
     case 'request-vote':
-      writer.varint(message.term);
       writePosition(message.last);
       writer.u8((message.isPreVote ? 1 : 0) + (message.isHandover ? 2 : 0));
       break;
     case 'vote':
-      writer.varint(message.term);
       writer.u8((message.isPreVote ? 1 : 0) + (message.isGranted ? 2 : 0));
       break;
     case 'append':
-      writer.varint(message.term);
       writePosition(message.previous);
       writer.varint(message.commit);
       for (const { encoded } of message.entries) writer.bytes(encoded);
       break;
     case 'appended':
-      writer.varint(message.term);
       writer.varint(message.match);
       break;
     case 'rejected':
-      writer.varint(message.term);
       writer.varint(message.index);
       writePosition(message.hint);
       break;
     case 'heartbeat':
-      writer.varint(message.term);
       writer.varint(message.commit);
       writer.varint(message.round);
       break;
     case 'heard':
-      writer.varint(message.term);
       writer.varint(message.round);
       break;
     case 'timeout-now':
-      writer.varint(message.term);
-      break;
     case 'recall':
       break;
     case 'recalled':
-      writer.varint(message.term);
       writePosition(message.last);
       writer.u8(message.isBlank ? 1 : 0);
       writer.varint(message.mark);
@@ -169,14 +160,10 @@ function readMessage(kind: Message['kind'] | undefined, reader: ByteReader): Mes
       const flags = reader.u8();
       return { kind, term, isPreVote: (flags & 1) > 0, isGranted: (flags & 2) > 0 };
     }
-    case 'append':
-      return {
-        kind,
-        term,
-        previous: readPosition(reader),
-        commit: reader.varint(),
-        entries: readEntries(reader),
-      };
+    case 'append': {
+      const previous = readPosition(reader);
+      return { kind, term, previous, commit: reader.varint(), entries: readEntries(reader) };
+    }
     case 'appended':
       return { kind, term, match: reader.varint() };
     case 'rejected':

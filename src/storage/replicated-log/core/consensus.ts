@@ -190,7 +190,7 @@ export class Consensus {
     if (lead === undefined) return;
     this.#lead = undefined;
     this.#leader = undefined;
-    lead.end(undefined);
+    lead.end();
     outbox.report({ type: 'stepped-down', term: state.term, why });
   }
 

@@ -153,12 +153,12 @@ export class LeaderTerm {
   }
 
   /** Ends the leadership. The next leader may or may not commit the remaining entries. */
-  end(leader: Member | undefined): void {
+  end(): void {
     const { outbox } = this.#options;
     const { proposals, reads } = this.#leadership.left();
     for (const requester of proposals)
       outbox.push({ type: 'answer', requester, answer: { kind: 'unknown' } });
-    const notLeader = { kind: 'not-leader', leader } as const;
+    const notLeader = { kind: 'not-leader', leader: undefined } as const;
     for (const { requester } of this.#handover.held)
       outbox.push({ type: 'answer', requester, answer: notLeader });
     for (const requester of reads) outbox.push({ type: 'read-answer', requester, answer: 'not-leader' });

@@ -65,7 +65,7 @@ class Opening {
   readonly #options: ReplicatedLogOptions;
   readonly #done: (opened: OpenedLog) => void;
   readonly #buffers: LogBuffers;
-  readonly #note: RecoveryMarker | undefined;
+  readonly #marker: RecoveryMarker | undefined;
   #replaying: Replaying;
   #isDoubted = false;
   #log: ReplicatedLog | undefined;
@@ -75,16 +75,16 @@ class Opening {
     this.#options = options;
     this.#done = done;
     this.#buffers = { ...limits, ...options.buffers };
-    this.#note = folder === undefined ? undefined : new RecoveryMarker(host.disk, folder);
+    this.#marker = folder === undefined ? undefined : new RecoveryMarker(host.disk, folder);
     this.#replaying = this.#newReplaying();
   }
 
   start(): void {
-    if (this.#note === undefined) {
-      this.#options.host.clock.setTimer(0, () => this.#live(undefined));
+    if (this.#marker === undefined) {
+      this.#options.host.clock.setTimer(0, () => this.#run(undefined));
       return;
     }
-    this.#note.read((isThere, failure) => {
+    this.#marker.read((isThere, failure) => {
       this.#isDoubted = isThere;
       if (failure === undefined) this.#open('stop');
       else this.#fail(`The folder ${this.#options.folder} cannot be read: ${failure} See to the disk.`);
@@ -116,7 +116,7 @@ class Opening {
   #opened(outcome: OpenOutcome, onDamage: 'stop' | 'truncate'): void {
     if (outcome.ok) {
       const problem = this.#replaying.finish() ?? this.#wrongOwner();
-      if (problem === undefined) this.#live(outcome.journal);
+      if (problem === undefined) this.#run(outcome.journal);
       else outcome.journal.close(() => this.#fail(problem));
       return;
     }
@@ -125,7 +125,7 @@ class Opening {
     else if (onDamage === 'truncate') this.#setAside();
     else {
       this.#isDoubted = true;
-      this.#note?.write((failure) => {
+      this.#marker?.write((failure) => {
         if (failure === undefined) this.#open('truncate');
         else this.#fail(`${message} That cannot be written down: ${failure} See to the disk.`);
       });
@@ -142,7 +142,7 @@ class Opening {
     });
   }
 
-  #live(journal: Journal | undefined): void {
+  #run(journal: Journal | undefined): void {
     const { host, id, members, clusterKey, handleTraced } = this.#options;
     const { onStatus = ignore, observe = ignore } = this.#options;
     const { replica, snapshotBytes } = this.#replaying;
@@ -152,7 +152,7 @@ class Opening {
       replica,
       condition: this.#conditionOf(replica),
       journal,
-      note: this.#note,
+      note: this.#marker,
       snapshotBytes,
       buffers: this.#buffers,
       address: replica.state.membership.seatOf(id)?.address ?? own?.address ?? '',

@@ -9,27 +9,23 @@ import {
   Links,
   type MessageTraces,
 } from '../../../network/link/index.ts';
-import type { Received } from '../core/events.ts';
+import type { Event } from '../core/events.ts';
 import { limits } from '../limits.ts';
 import { messageKinds, snapshotStream } from '../messages.ts';
 import { SnapshotReader } from '../snapshot.ts';
 
-/** Events from other replicas, as passed to the core. */
-export interface PeerListener {
-  up(address: string): void;
-  down(address: string): void;
-  paused(pausedMs: number): void;
-  message(from: string, kind: number, payload: Uint8Array): void;
-  snapshotSent(to: string): void;
-  snapshotReceived(from: string, received: Received): void;
-}
+type WithoutTime<E> = E extends Event ? Omit<E, 'nowMs'> : never;
+
+/** An event for the core, before the driver adds the time. */
+export type EventWithoutTime = WithoutTime<Event>;
 
 export interface PeersOptions {
   readonly host: Host;
   readonly address: string;
   readonly session: string;
   readonly clusterKey: string | undefined;
-  readonly listener: PeerListener;
+  /** Passes an event from another replica to the core. */
+  readonly dispatch: (event: EventWithoutTime) => void;
   readonly traces: MessageTraces;
   readonly observe: Observe<LinkEvent>;
 }
@@ -43,7 +39,7 @@ export class Peers {
 
   constructor(options: PeersOptions) {
     this.#options = options;
-    const { host, address, session, clusterKey, observe, listener, traces } = options;
+    const { host, address, session, clusterKey, observe, dispatch, traces } = options;
     this.#links = new Links({
       host,
       address,
@@ -53,18 +49,18 @@ export class Peers {
       listener: {
         up: (link) => {
           this.#up.set(link.address, link);
-          listener.up(link.address);
+          dispatch({ type: 'link-up', address: link.address });
         },
         down: (link) => {
           this.#up.delete(link.address);
           traces.answered(link.address);
-          listener.down(link.address);
+          dispatch({ type: 'link-down', address: link.address });
         },
-        paused: (pausedMs) => listener.paused(pausedMs),
+        paused: (pausedMs) => dispatch({ type: 'paused', pausedMs }),
         // Entries are long-lived, so they must not retain the network chunk that they arrived in.
         message: ({ address: from }, kind, payload, traceparent) =>
           traces.received(from, traceparent, () =>
-            listener.message(from, kind, Buffer.copyBytesFrom(payload)),
+            dispatch({ type: 'message', from, kind, payload: Buffer.copyBytesFrom(payload) }),
           ),
         stream: (link, kind, head, stream) =>
           kind === snapshotStream ? this.#receive(link.address, head, stream) : undefined,
@@ -106,10 +102,10 @@ export class Peers {
   }
 
   sendSnapshot(to: string, term: number, next: () => Uint8Array | undefined): void {
-    const { host, listener } = this.#options;
+    const { host, dispatch } = this.#options;
     const head = new ByteWriter(8);
     head.varint(term);
-    const done = (): void => listener.snapshotSent(to);
+    const done = (): void => dispatch({ type: 'snapshot-sent', to });
     const sender = new ChunkSender({ clock: host.clock, next, stallMs: limits.snapshotStallMs, done });
     sender.start(this.#up.get(to), snapshotStream, head.take());
   }
@@ -120,7 +116,7 @@ export class Peers {
 
   /** Buffers a snapshot in memory, since a partial state is unusable. Returns undefined to refuse it. */
   #receive(from: string, head: Uint8Array, stream: LinkStream): ChunkReceiver | undefined {
-    const { host, listener } = this.#options;
+    const { host, dispatch } = this.#options;
     const term = termIn(head);
     if (term === undefined) return undefined;
     const reader = new SnapshotReader();
@@ -140,8 +136,9 @@ export class Peers {
       chunk: take,
       hasRoom: () => reader.bytes <= limits.snapshotBytesMax,
       closed: (isWhole) => {
-        const received = isWhole ? reader.received(term) : undefined;
-        if (received !== undefined) listener.snapshotReceived(from, received);
+        if (!isWhole || reader.head === undefined) return;
+        const received = { term, head: reader.head, chunks: reader.chunks };
+        dispatch({ type: 'snapshot-received', from, received });
       },
     });
   }

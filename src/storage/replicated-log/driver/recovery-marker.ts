@@ -6,8 +6,8 @@ const name = 'forgotten';
 type Outcome = (failure: string | undefined) => void;
 
 /**
- * A file that says: this disk has forgotten promises, and its owner has not yet learnt from the others which
- * (`core/recovery.ts`). It is durable before the journal is repaired, so that no crash can hide the
+ * A file which records that this disk has lost promises, and that the replica has not yet recovered them from
+ * its peers (`core/recovery.ts`). It is durable before the journal is repaired, so that no crash can hide the
  * damage.
  */
 export class RecoveryMarker {

@@ -16,7 +16,7 @@ import type { DiskCondition } from '../core/recovery.ts';
 import type { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import { snapshotOf } from '../snapshot.ts';
-import { Peers } from './peers.ts';
+import { type EventWithoutTime, Peers } from './peers.ts';
 import type { RecoveryMarker } from './recovery-marker.ts';
 import { Snapshots } from './snapshots.ts';
 
@@ -84,48 +84,24 @@ export class ReplicatedLog {
 
   constructor(parts: LogParts) {
     this.#parts = parts;
-    const { host, replica, journal, address, session, clusterKey, traces, observe } = parts;
-    const { clock } = host;
+    const { host, replica, journal, observe } = parts;
+    const dispatch = (event: EventWithoutTime): void => this.#dispatch(event);
     this.#replica = replica;
     this.#step = drive(replica, (effect) => this.#run(effect));
     this.#appends = new AppendQueue({
-      clock,
+      clock: host.clock,
       journal,
-      onDurable: (records) => this.#do({ type: 'durable', records }),
-      onRefusing: (refusing) => this.#do({ type: 'disk', refusing }),
+      onDurable: (records) => dispatch({ type: 'durable', records }),
+      onRefusing: (refusing) => dispatch({ type: 'disk', refusing }),
     });
-    if (journal !== undefined) {
-      this.#snapshots = new Snapshots({
-        ...parts,
-        clock,
-        journal,
-        shortened: (index) => this.#do({ type: 'shortened', index }),
-        saved: () => this.#do({ type: 'snapshot-saved' }),
-        failed: (message) => observe({ type: 'snapshot-failed', message }),
-      });
-    }
-    this.#peers = new Peers({
-      host,
-      address,
-      session,
-      clusterKey,
-      traces,
-      observe: (event) => observe({ type: 'link', event }),
-      listener: {
-        up: (peer) => this.#do({ type: 'link-up', address: peer }),
-        down: (peer) => this.#do({ type: 'link-down', address: peer }),
-        paused: (pausedMs) => this.#do({ type: 'paused', pausedMs }),
-        message: (from, kind, payload) => this.#do({ type: 'message', from, kind, payload }),
-        snapshotSent: (to) => this.#do({ type: 'snapshot-sent', to }),
-        snapshotReceived: (from, received) => this.#do({ type: 'snapshot-received', from, received }),
-      },
-    });
+    if (journal !== undefined) this.#snapshots = new Snapshots(parts, journal, dispatch);
+    this.#peers = new Peers({ ...parts, dispatch, observe: (event) => observe({ type: 'link', event }) });
   }
 
   /** Starts the replica. Call it once, right after construction. */
   start(): void {
     this.#keepLinks();
-    this.#do({ type: 'start', condition: this.#parts.condition });
+    this.#dispatch({ type: 'start', condition: this.#parts.condition });
     this.#reportProgress();
   }
 
@@ -163,7 +139,7 @@ export class ReplicatedLog {
       throw new HoldfastError('invalid_argument', text);
     }
     this.#parts.traces.begin(traceparent);
-    this.#do({ type: 'propose', proposal: { command, request, requester: done } });
+    this.#dispatch({ type: 'propose', proposal: { command, request, requester: done } });
     this.#flushSoon();
   }
 
@@ -172,13 +148,13 @@ export class ReplicatedLog {
    * before this call (a linearizable read). Only the leader can serve it.
    */
   read(done: (result: ReadResult) => void): void {
-    this.#do({ type: 'read', requester: done });
+    this.#dispatch({ type: 'read', requester: done });
     this.#flushSoon();
   }
 
   /** Adds or removes a replica: at the leader, one at a time. */
   changeMembers(change: Change, done: (result: ChangeResult) => void): void {
-    this.#do({ type: 'change', requester: done, change });
+    this.#dispatch({ type: 'change', requester: done, change });
     this.#flushSoon();
   }
 
@@ -201,7 +177,7 @@ export class ReplicatedLog {
     this.#peers.close(() => (journal === undefined ? done() : journal.close(done)));
   }
 
-  #do(event: EventWithoutTime): void {
+  #dispatch(event: EventWithoutTime): void {
     if (this.#isClosed) return;
     this.#step({ ...event, nowMs: this.#parts.host.clock.nowMs() } as Event);
     this.#arm();
@@ -227,19 +203,16 @@ export class ReplicatedLog {
         else this.#snapshots.save();
         break;
       case 'note-doubt':
-        this.#noteDoubt();
+        this.#writeMarker();
         break;
       case 'clear-doubt':
         this.#parts.note?.clear((failure) => this.#reportMarker(failure));
         break;
       case 'answer':
-        (effect.requester as (result: ProposalResult) => void)(effect.answer);
-        break;
       case 'read-answer':
-        (effect.requester as (result: ReadResult) => void)(effect.answer);
-        break;
       case 'change-answer':
-        (effect.requester as (result: ChangeResult) => void)(effect.answer);
+        // The requester is the callback that came with the request.
+        (effect.requester as (result: unknown) => void)(effect.answer);
         break;
       case 'status':
         this.#keepLinks();
@@ -257,13 +230,13 @@ export class ReplicatedLog {
     this.#isFlushDue = true;
     this.#parts.host.clock.setTimer(0, () => {
       this.#isFlushDue = false;
-      this.#do({ type: 'flush' });
+      this.#dispatch({ type: 'flush' });
       this.#peers.flush();
     });
   }
 
   #later(event: EventWithoutTime): void {
-    this.#parts.host.clock.setTimer(0, () => this.#do(event));
+    this.#parts.host.clock.setTimer(0, () => this.#dispatch(event));
   }
 
   #arm(): void {
@@ -274,10 +247,10 @@ export class ReplicatedLog {
     this.#timerMs = wakeAtMs;
     this.#timer = clock.setTimer(wakeAtMs - clock.nowMs(), () => {
       this.#timerMs = Number.POSITIVE_INFINITY;
-      this.#do({ type: 'wake' });
+      this.#dispatch({ type: 'wake' });
       if (this.#snapshots !== undefined) this.#snapshots.whenDue();
       // Without a journal, entries can be dropped without taking a snapshot.
-      else this.#do({ type: 'shortened', index: this.#replica.applied.index });
+      else this.#dispatch({ type: 'shortened', index: this.#replica.applied.index });
     });
   }
 
@@ -289,15 +262,10 @@ export class ReplicatedLog {
       const entries = id === state.id ? undefined : this.#replica.lagOf(id);
       return entries === undefined ? [] : [{ id, entries }];
     });
-    const progress = [
-      role,
-      state.term,
-      applied.index,
-      state.log.lastIndex,
-      ...lags.map((lag) => lag.entries),
-    ];
-    if (String(progress) === this.#progress) return;
-    this.#progress = String(progress);
+    const behind = lags.map((lag) => lag.entries);
+    const progress = [role, state.term, applied.index, state.log.lastIndex, ...behind].join();
+    if (progress === this.#progress) return;
+    this.#progress = progress;
     observe({ type: 'progress', status: this.status(), lags });
   }
 
@@ -308,7 +276,7 @@ export class ReplicatedLog {
   }
 
   /** Retries until the recovery marker is written. Until then the replica makes no promises. */
-  #noteDoubt(): void {
+  #writeMarker(): void {
     const { note, host } = this.#parts;
     if (note === undefined) {
       this.#later({ type: 'doubt-noted' });
@@ -316,8 +284,8 @@ export class ReplicatedLog {
     }
     note.write((failure) => {
       this.#reportMarker(failure);
-      if (failure === undefined) this.#do({ type: 'doubt-noted' });
-      else if (!this.#isClosed) host.clock.setTimer(limits.shortenRetryMs, () => this.#noteDoubt());
+      if (failure === undefined) this.#dispatch({ type: 'doubt-noted' });
+      else if (!this.#isClosed) host.clock.setTimer(limits.shortenRetryMs, () => this.#writeMarker());
     });
   }
 
@@ -325,6 +293,3 @@ export class ReplicatedLog {
     if (failure !== undefined) this.#parts.observe({ type: 'doubt-note-failed', message: failure });
   }
 }
-
-type WithoutTime<E> = E extends Event ? Omit<E, 'nowMs'> : never;
-type EventWithoutTime = WithoutTime<Event>;

@@ -1,22 +1,8 @@
-import type { Clock } from '../../../foundation/host/index.ts';
 import type { Journal } from '../../journal/index.ts';
-import type { Replica } from '../core/replica.ts';
-import { type LogBuffers, limits } from '../limits.ts';
+import { limits } from '../limits.ts';
 import { snapshotOf } from '../snapshot.ts';
-
-export interface SnapshotsOptions {
-  readonly clock: Clock;
-  readonly journal: Journal;
-  readonly replica: Replica;
-  readonly buffers: LogBuffers;
-  /** Size of the snapshot that the journal started from, or 0 if there was none. */
-  readonly snapshotBytes: number;
-  /** The journal has a snapshot of everything up to `index`. */
-  readonly shortened: (index: number) => void;
-  /** Called when a snapshot received from another replica is durable. */
-  readonly saved: () => void;
-  readonly failed: (message: string) => void;
-}
+import type { EventWithoutTime } from './peers.ts';
+import type { LogParts } from './replicated-log.ts';
 
 /**
  * Takes snapshots of the local journal: when it has grown, so that a start need not replay the whole history
@@ -24,15 +10,20 @@ export interface SnapshotsOptions {
  * a delay.
  */
 export class Snapshots {
-  readonly #options: SnapshotsOptions;
+  readonly #parts: LogParts;
+  readonly #journal: Journal;
+  readonly #dispatch: (event: EventWithoutTime) => void;
+  /** Size of the journal's latest snapshot, or 0 if there is none. */
   #snapshotBytes: number;
   #notBeforeMs = 0;
   /** Whether the current state exists only in memory. */
   #isUnsaved = false;
 
-  constructor(options: SnapshotsOptions) {
-    this.#options = options;
-    this.#snapshotBytes = options.snapshotBytes;
+  constructor(parts: LogParts, journal: Journal, dispatch: (event: EventWithoutTime) => void) {
+    this.#parts = parts;
+    this.#journal = journal;
+    this.#dispatch = dispatch;
+    this.#snapshotBytes = parts.snapshotBytes;
   }
 
   save(): void {
@@ -41,31 +32,31 @@ export class Snapshots {
   }
 
   whenDue(): void {
-    const { clock, journal, buffers } = this.#options;
+    const { host, buffers } = this.#parts;
     const dueBytes = Math.max(buffers.journalBytesMin, 2 * this.#snapshotBytes);
-    const isDue = this.#isUnsaved || journal.bytesSinceSnapshot >= dueBytes;
-    if (isDue && clock.nowMs() >= this.#notBeforeMs) this.#take();
+    const isDue = this.#isUnsaved || this.#journal.bytesSinceSnapshot >= dueBytes;
+    if (isDue && host.clock.nowMs() >= this.#notBeforeMs) this.#take();
   }
 
   /** Does nothing while a snapshot is in progress; the next becomes due when that one ends. */
   #take(): void {
-    const { clock, journal, replica, buffers, shortened, saved, failed } = this.#options;
+    const { host, replica, buffers, observe } = this.#parts;
     const { index } = replica.applied;
     const isSaving = this.#isUnsaved;
-    journal.snapshot(
+    this.#journal.snapshot(
       () => snapshotOf(replica, buffers, true),
       (outcome) => {
         if (!outcome.ok) {
-          this.#notBeforeMs = clock.nowMs() + limits.shortenRetryMs;
-          failed(outcome.failure.message);
+          this.#notBeforeMs = host.clock.nowMs() + limits.shortenRetryMs;
+          observe({ type: 'snapshot-failed', message: outcome.failure.message });
           return;
         }
         this.#snapshotBytes = outcome.bytes;
         if (isSaving) {
           this.#isUnsaved = false;
-          saved();
+          this.#dispatch({ type: 'snapshot-saved' });
         }
-        shortened(index);
+        this.#dispatch({ type: 'shortened', index });
         if (this.#isUnsaved) this.#take();
       },
     );

@@ -192,7 +192,7 @@ export class CoreNetwork {
     const reader = new SnapshotReader();
     const replica = this.replica(address);
     for (const chunk of chunksOf(snapshotOf(replica, this.buffers, false))) reader.take(chunk);
-    return must(reader.received(replica.state.term), 'a whole snapshot');
+    return { term: replica.state.term, head: must(reader.head, 'a whole snapshot'), chunks: reader.chunks };
   }
 
   deliver(parcel: Parcel): void {
