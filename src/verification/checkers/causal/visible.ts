@@ -21,7 +21,7 @@ export class Visible {
   readonly #cursor: Int32Array;
 
   /**
-   * @param where The operations at which the writes can be seen, ascending. They give the key and the session.
+   * @param where The operations at which the writes can be seen, ascending. They give key and session.
    * @param source If they are reads, the write that each saw. Without it, they are the writes themselves.
    */
   constructor(layout: Layout, where: Int32Array, source?: Int32Array) {
