@@ -34,7 +34,7 @@ export interface Step {
   /** The attempts that ended in this step. An abandoned attempt has no outcome. */
   readonly ended: readonly { readonly attempt: Attempt; readonly outcome: Outcome | undefined }[];
   /** The attempts in flight after the step, according to events and effects. */
-  readonly underWay: ReadonlySet<Attempt>;
+  readonly inFlight: ReadonlySet<Attempt>;
 }
 
 export interface Check {
@@ -44,21 +44,21 @@ export interface Check {
 /** Passes every later step of a core to the checks. */
 export function watch(core: Core, checks: readonly Check[]): void {
   const inner = core.step.bind(core);
-  const underWay = new Set<Attempt>();
+  const inFlight = new Set<Attempt>();
   core.step = (event) => {
     const before = standings(core, event);
     const budget = core.budget.left(event.nowMs);
     const effects = inner(event);
     const ended: { attempt: Attempt; outcome: Outcome | undefined }[] = [];
-    if (event.type === 'outcome' && underWay.delete(event.attempt)) ended.push(event);
+    if (event.type === 'outcome' && inFlight.delete(event.attempt)) ended.push(event);
     for (const effect of effects) {
-      if (effect.type === 'send') underWay.add(effect.attempt);
-      if (effect.type !== 'abort' || !underWay.delete(effect.attempt)) continue;
+      if (effect.type === 'send') inFlight.add(effect.attempt);
+      if (effect.type !== 'abort' || !inFlight.delete(effect.attempt)) continue;
       ended.push({ attempt: effect.attempt, outcome: undefined });
     }
     const { nowMs } = event;
     const spent = budget - core.budget.left(nowMs);
-    const step: Step = { core, event, effects, nowMs, before, spent, ended, underWay };
+    const step: Step = { core, event, effects, nowMs, before, spent, ended, inFlight };
     for (const check of checks) check.stepped(step);
     return effects;
   };

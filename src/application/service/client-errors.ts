@@ -57,11 +57,11 @@ export class ClientErrors {
     // node:http keeps the response that is being written there; its own handler looks there too.
     const response = (socket as Socket & { _httpMessage?: ServerResponse | null })._httpMessage;
     if (response === undefined || response === null) {
-      this.refuse(socket, this.#answerTo(error, socket));
+      this.refuse(socket, this.#responseTo(error, socket));
       return;
     }
     if (!response.req.complete && !response.headersSent) {
-      this.refuse(socket, this.#answerTo(error, socket));
+      this.refuse(socket, this.#responseTo(error, socket));
       return;
     }
     // Invalid bytes follow a valid request, whose response is still due and must not be corrupted.
@@ -103,7 +103,7 @@ export class ClientErrors {
     socket.resume();
   }
 
-  #answerTo(error: ParseError, socket: Socket): ErrorResponse {
+  #responseTo(error: ParseError, socket: Socket): ErrorResponse {
     const { headBytesMax, headersMax } = this.#options.limits;
     switch (error.code) {
       case 'HPE_HEADER_OVERFLOW':

@@ -9,13 +9,13 @@ const use = Symbol('use');
 type UsedSocket = Socket & { [use]?: ConnectionUse };
 
 /**
- * The usage of one connection. Invariant: `answered` <= `last` <= `read` once `last` is set. Later requests
+ * The usage of one connection. Invariant: `responses` <= `last` <= `read` once `last` is set. Later requests
  * are not handled, because the client has been told that no response follows.
  */
 export class ConnectionUse {
   /** Requests read, each with its number: 1 for the first. */
   read = 0;
-  answered = 0;
+  responses = 0;
   /** The number of the request whose response has `Connection: close`. */
   last = Number.POSITIVE_INFINITY;
   quietSinceMs: number;
@@ -97,11 +97,11 @@ export class Connections {
   }
 
   /** Records that an HTTP/1.1 response was handed to the kernel. */
-  answered(socket: UsedSocket): void {
+  responded(socket: UsedSocket): void {
     const mine = socket[use];
     if (mine === undefined) return;
-    mine.answered += 1;
-    if (mine.answered < mine.read) return;
+    mine.responses += 1;
+    if (mine.responses < mine.read) return;
     mine.quietBytes = socket.bytesRead;
     if (this.#quietMs === undefined) return;
     mine.quietSinceMs = this.#options.clock.nowMs();
@@ -122,7 +122,7 @@ export class Connections {
     this.#quietMs = quietMs;
     for (const socket of this.#sockets) {
       const mine = socket[use];
-      if (mine !== undefined && mine.answered === mine.read) this.#closeWhenQuiet(socket, mine);
+      if (mine !== undefined && mine.responses === mine.read) this.#closeWhenQuiet(socket, mine);
     }
   }
 
@@ -151,7 +151,7 @@ export class Connections {
   }
 
   #closeIfQuiet(socket: UsedSocket, mine: ConnectionUse): void {
-    if (socket.destroyed || mine.isHttp2 || mine.answered < mine.read) return;
+    if (socket.destroyed || mine.isHttp2 || mine.responses < mine.read) return;
     if (socket.bytesRead === mine.quietBytes) {
       mine.last = mine.read;
       this.#options.clientErrors.closeGently(socket);

@@ -39,7 +39,7 @@ export function countedResponses(
     // Called by node:http when the whole response has been handed to the kernel.
     override detachSocket(socket: Socket): void {
       super.detachSocket(socket);
-      connections.answered(socket);
+      connections.responded(socket);
     }
   }
   const override: WriteHead = function (this: http.ServerResponse, status, reason, headers) {

@@ -43,7 +43,7 @@ export async function drainService(parts: DrainParts, timeoutMs?: number): Promi
 
   listener.startDraining();
   parts.setState('draining');
-  log.info('draining', { under_way: underWay(parts) });
+  log.info('draining', { under_way: inFlight(parts) });
   // An orphan skips the notice period and spends its time on the requests in flight.
   const isOrphan = timeoutMs !== undefined;
   const delay = parts.delayMs > 0 && !isOrphan ? after(clock, parts.delayMs) : undefined;
@@ -64,7 +64,7 @@ export async function drainService(parts: DrainParts, timeoutMs?: number): Promi
     finished(parts, Promise.all([closed, ending])),
   );
   // Closing idle connections loses nothing.
-  if (!isDone && underWay(parts) > 0) log.warn('cut off', { under_way: underWay(parts) });
+  if (!isDone && inFlight(parts) > 0) log.warn('cut off', { under_way: inFlight(parts) });
   grpc?.destroy();
   listener.destroy();
   await within(clock, atMost(limits.closeTimeoutMs), closed);
@@ -82,8 +82,8 @@ export async function drainService(parts: DrainParts, timeoutMs?: number): Promi
   await parts.telemetry.close(atMost(limits.telemetryFlushMs));
 }
 
-function underWay({ intake, grpc, listener }: DrainParts): number {
-  return intake.underWay + (grpc?.underWay ?? 0) + listener.underWay;
+function inFlight({ intake, grpc, listener }: DrainParts): number {
+  return intake.inFlight + (grpc?.inFlight ?? 0) + listener.inFlight;
 }
 
 /** Waits for all connections to close, and then for handlers that outlive their callers. */

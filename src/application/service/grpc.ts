@@ -84,7 +84,7 @@ export class GrpcSide {
     return new GrpcSide(options, library, http2.createServer({ ...serverOptions, settings }));
   }
 
-  get underWay(): number {
+  get inFlight(): number {
     return this.#server.callsUnderWay;
   }
 

@@ -64,7 +64,7 @@ export function createApp(options: HttpOptions): FastifyInstance {
     };
   });
   app.setErrorHandler((error, request, reply) => errors.onError(error, request, reply));
-  answerUnknownRoutes(app, errors);
+  handleUnknownRoutes(app, errors);
   return app;
 }
 
@@ -82,7 +82,7 @@ function noteRoutes(app: FastifyInstance): void {
 }
 
 /** 404, or 405 with the methods the path does have. Their bodies are not read. */
-function answerUnknownRoutes(app: FastifyInstance, errors: ErrorResponder): void {
+function handleUnknownRoutes(app: FastifyInstance, errors: ErrorResponder): void {
   const allowed = new AllowedMethods();
   app.addHook('onRoute', ({ method, url }) => allowed.add(method, url));
   app.register(async (scope) => {

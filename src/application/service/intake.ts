@@ -66,7 +66,7 @@ export class Intake {
   }
 
   /** HTTP requests being handled, also those whose caller has left. */
-  get underWay(): number {
+  get inFlight(): number {
     return this.#inFlight;
   }
 

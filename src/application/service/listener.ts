@@ -83,9 +83,9 @@ export class PortListener {
         ServerResponse: countedResponses(connections, options, () => this.#isDraining),
       },
       (request, response) => {
-        const { read, answered, last } = connections.useOf(request.socket) ?? neverUsed;
+        const { read, responses, last } = connections.useOf(request.socket) ?? neverUsed;
         // A 30-byte request holds a hundred times as much memory until its response is read.
-        if (read - answered > limits.pipelinedMax) request.socket.destroy();
+        if (read - responses > limits.pipelinedMax) request.socket.destroy();
         // After `Connection: close` the client may resend the request elsewhere, so it must not run here.
         else if (read <= last) onRequest(request, response);
       },
@@ -143,7 +143,7 @@ export class PortListener {
       isClosing: (socket) => clientErrors.isClosing(socket),
       requested: (socket) => this.#connections.requested(socket),
       responded: (socket) => {
-        this.#connections.answered(socket);
+        this.#connections.responded(socket);
         if (this.#isDraining) clientErrors.closeGently(socket);
       },
       toApp: (socket, bytes) => this.#toApp(socket, bytes),
@@ -164,7 +164,7 @@ export class PortListener {
   }
 
   /** Requests in flight at the front. */
-  get underWay(): number {
+  get inFlight(): number {
     return this.#front?.underWay ?? 0;
   }
 
@@ -295,4 +295,4 @@ export class PortListener {
   }
 }
 
-const neverUsed = { read: 0, answered: 0, last: 0 };
+const neverUsed = { read: 0, responses: 0, last: 0 };

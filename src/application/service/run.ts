@@ -47,13 +47,13 @@ class ProcessLifecycle {
       process.on(signal, () => this.#onSignal(signal));
     }
     if (this.#hasParent) process.on('disconnect', () => void this.#stop(limits.orphanDrainMs));
-    this.#tellParent({ state: 'starting', port: 0 });
+    this.#notifyParent({ state: 'starting', port: 0 });
     try {
       const service = await startService(this.#definition, {
         ...this.#options,
         env: process.env,
         log: this.#log,
-        onState: (news) => this.#tellParent(news),
+        onState: (news) => this.#notifyParent(news),
         onBug: () => this.#exit(1),
       });
       this.#service = service;
@@ -74,8 +74,8 @@ class ProcessLifecycle {
       return serviceLogger(this.#definition, this.#options.host, parseEnvironment(process.env));
     } catch {
       const service = this.#definition.label ?? this.#definition.name;
-      const asked = process.env.LOG_FORMAT;
-      const format = asked === 'json' || asked === 'ecs' ? asked : 'text';
+      const requested = process.env.LOG_FORMAT;
+      const format = requested === 'json' || requested === 'ecs' ? requested : 'text';
       return createLogger({ format, level: 'info', service });
     }
   }
@@ -123,7 +123,7 @@ class ProcessLifecycle {
     process.exit(code);
   }
 
-  #tellParent(news: Partial<StateUpdate>): void {
+  #notifyParent(news: Partial<StateUpdate>): void {
     if (process.connected !== true) return;
     // The parent may die at any moment; `disconnect` reports it.
     process.send?.({ type: 'state', ...news }, undefined, {}, () => {});

@@ -179,8 +179,8 @@ class Service implements RunningService {
     this.#telemetry.started({
       instance: this.instance,
       calls: this.#outbound.calls,
-      underWay: () => this.#intake.underWay + (this.#grpc?.underWay ?? 0),
-      underWayMax: this.#limits.requestsInFlightMax,
+      inFlight: () => this.#intake.inFlight + (this.#grpc?.inFlight ?? 0),
+      inFlightMax: this.#limits.requestsInFlightMax,
     });
     const phrase = this.#options.isAuxiliary ? 'started' : 'listening';
     this.log.info(phrase, { port: this.#port, address: this.address, instance: this.instance });
@@ -335,16 +335,16 @@ class Service implements RunningService {
     this.#state = state;
     if (this.#grpc !== undefined) this.#grpc.serving = state === 'ready';
     this.#registry.setState(state);
-    this.#tellState();
+    this.#reportState();
   }
 
   #onListed(): void {
     if (this.#isListed) return;
     this.#isListed = true;
-    if (this.#state === 'ready') this.#tellState();
+    if (this.#state === 'ready') this.#reportState();
   }
 
-  #tellState(): void {
+  #reportState(): void {
     const { incarnation, isAnnounced } = this.#registry;
     const listed = isAnnounced ? this.#isListed : undefined;
     this.#options.onState?.({ state: this.#state, port: this.#port, incarnation, listed });

@@ -51,7 +51,7 @@ export class GrpcServer {
   readonly #procedures = new Map<string, Procedure>();
   readonly #options: GrpcServerOptions;
   readonly #held = new HeldBytes();
-  #callsUnderWay = 0;
+  #callsInFlight = 0;
   #idle: (() => void)[] = [];
 
   constructor(options: GrpcServerOptions) {
@@ -71,12 +71,12 @@ export class GrpcServer {
   }
 
   get callsUnderWay(): number {
-    return this.#callsUnderWay;
+    return this.#callsInFlight;
   }
 
   /** Calls back when no call is in flight. */
   whenIdle(done: () => void): void {
-    if (this.#callsUnderWay === 0) done();
+    if (this.#callsInFlight === 0) done();
     else this.#idle.push(done);
   }
 
@@ -112,7 +112,7 @@ export class GrpcServer {
       call.fail(refusal);
       return;
     }
-    this.#callsUnderWay += 1;
+    this.#callsInFlight += 1;
     stream.once('close', () => this.#closed(call, isExempt));
     if (procedure !== undefined) this.#start(procedure, call);
     else this.#around(call, () => forward?.(call));
@@ -149,8 +149,8 @@ export class GrpcServer {
   #closed(call: ServerCall, isExempt: boolean): void {
     call.closed();
     if (!isExempt) this.#options.leave?.();
-    this.#callsUnderWay -= 1;
-    if (this.#callsUnderWay > 0) return;
+    this.#callsInFlight -= 1;
+    if (this.#callsInFlight > 0) return;
     const idle = this.#idle;
     this.#idle = [];
     for (const done of idle) done();

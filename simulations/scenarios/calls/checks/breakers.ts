@@ -22,9 +22,9 @@ export class BreakersCheck implements Check {
   }
 
   /** The slot is taken exactly while a probe is in flight, so that none is lost. */
-  #probes({ core, underWay }: Step): void {
+  #probes({ core, inFlight }: Step): void {
     const probes = new Map<Endpoint, number>();
-    for (const { isProbe, epoch, endpoint } of underWay) {
+    for (const { isProbe, epoch, endpoint } of inFlight) {
       if (!isProbe || epoch !== endpoint.breaker.epoch) continue;
       probes.set(endpoint, (probes.get(endpoint) ?? 0) + 1);
     }

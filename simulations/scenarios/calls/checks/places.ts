@@ -15,17 +15,17 @@ export class PlacesCheck implements Check {
     this.#inFlightMax = inFlightMax;
   }
 
-  stepped({ core, underWay }: Step): void {
+  stepped({ core, inFlight }: Step): void {
     const calls = new Map<Endpoint, number>();
     const streams = new Map<Endpoint, number>();
-    for (const { endpoint, call, isResponding } of underWay) {
+    for (const { endpoint, call, isResponding } of inFlight) {
       const { isStream, isCounted, becomesStream } = call.terms;
       const isUncounted = (isStream && !isCounted) || (becomesStream && isResponding);
       const counts = isUncounted ? streams : calls;
       counts.set(endpoint, (counts.get(endpoint) ?? 0) + 1);
       this.#seen.add(endpoint);
     }
-    this.total = underWay.size;
+    this.total = inFlight.size;
     for (const endpoint of this.#seen) this.#look(endpoint, calls.get(endpoint), streams.get(endpoint));
     for (const endpoint of core.fleet.endpoints.values()) {
       if (!this.#seen.has(endpoint)) this.#look(endpoint, 0, 0);

@@ -65,7 +65,7 @@ export class RepeatsCheck implements Check {
     const { terms } = attempt.call;
     const say = (what: string): void => this.#violations.broken('repeats', what);
     const earlier = sent.slice(0, -1);
-    const rivals = earlier.filter((other) => step.underWay.has(other));
+    const rivals = earlier.filter((other) => step.inFlight.has(other));
     const [rival] = rivals;
     const isHedge = rival !== undefined;
     // A late attempt keeps running, unless the call has its own attempt timeout.

@@ -61,9 +61,9 @@ export function attemptSpan(attempt: AttemptEnded, { traceId, parent, offsetMs }
 
 function protocolOf({ operation, status }: AttemptEnded): Record<string, string | number> {
   if (operation.includes('/')) {
-    const answered = status === undefined ? {} : { 'rpc.response.status_code': grpcStatusName(status) };
-    return { 'rpc.system.name': 'grpc', 'rpc.method': operation, ...answered };
+    const outcome = status === undefined ? {} : { 'rpc.response.status_code': grpcStatusName(status) };
+    return { 'rpc.system.name': 'grpc', 'rpc.method': operation, ...outcome };
   }
-  const answered = status === undefined ? {} : { 'http.response.status_code': status };
-  return { 'http.request.method': operation, ...answered };
+  const outcome = status === undefined ? {} : { 'http.response.status_code': status };
+  return { 'http.request.method': operation, ...outcome };
 }

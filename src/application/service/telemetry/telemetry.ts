@@ -33,8 +33,8 @@ export interface Started {
   readonly instance: string;
   readonly calls: Calls;
   /** HTTP requests and gRPC calls that are being handled, and how many may be. */
-  readonly underWay: () => number;
-  readonly underWayMax: number;
+  readonly inFlight: () => number;
+  readonly inFlightMax: number;
 }
 
 /** The telemetry of a running service. */
@@ -108,7 +108,7 @@ export class ServiceTelemetry {
   }
 
   /** Starts the observers once the service takes requests, so that they do not delay start-up. */
-  started({ instance, calls, underWay, underWayMax }: Started): void {
+  started({ instance, calls, inFlight, inFlightMax }: Started): void {
     this.#resource['service.instance.id'] ??= instance;
     if (this.requests === undefined) return;
     const { meter } = this;
@@ -116,11 +116,11 @@ export class ServiceTelemetry {
     watchUpstreams(meter, calls, this.#options.host.clock);
     const gauge = (name: string, description: string, read: () => number): void =>
       meter.gauge({ name, unit: '{request}', description }, [], (report) => report(read()));
-    gauge('http.server.active_requests', 'Requests and gRPC calls that are being handled.', underWay);
+    gauge('http.server.active_requests', 'Requests and gRPC calls that are being handled.', inFlight);
     gauge(
       'holdfast.server.active_requests.max',
       'How many may be, before more are shed.',
-      () => underWayMax,
+      () => inFlightMax,
     );
   }
 

@@ -22,7 +22,7 @@ class History {
   readonly #prng: Prng;
   readonly #core: ProbingCore;
   readonly #known = new Map<string, Known>();
-  readonly #underWay = new Map<number, string>();
+  readonly #inFlight = new Map<number, string>();
   readonly #instances: number;
   #nowMs = 0;
   #wakeMs: number | undefined;
@@ -46,14 +46,14 @@ class History {
     for (let step = 0; step < steps; step++) {
       if (this.#prng.chance(0.02)) this.#luck = this.#prng.below(11);
       if (this.#prng.chance(0.1)) this.#enrolOrRemove();
-      else if (this.#underWay.size > 0 && this.#prng.chance(0.7)) this.#answer();
+      else if (this.#inFlight.size > 0 && this.#prng.chance(0.7)) this.#answer();
       else this.#passTime(0.05);
     }
     // Checks for starvation: once probes succeed, every instance is probed.
     const untilMs = this.#nowMs + 2 * limits.probeBackoffMaxMs;
     const asked = new Set<string>();
     while (this.#nowMs < untilMs && asked.size < this.#known.size) {
-      for (const [probe, id] of [...this.#underWay]) {
+      for (const [probe, id] of [...this.#inFlight]) {
         asked.add(id);
         this.#end(probe, id, true);
       }
@@ -78,7 +78,7 @@ class History {
   }
 
   #answer(): void {
-    const probes = [...this.#underWay];
+    const probes = [...this.#inFlight];
     const [probe, id] = must(probes[this.#prng.below(probes.length)], 'a probe under way');
     this.#end(probe, id, this.#prng.chance(this.#luck / 10));
     // A duplicate or late response changes nothing.
@@ -88,7 +88,7 @@ class History {
   }
 
   #end(probe: number, id: string, ok: boolean): void {
-    this.#underWay.delete(probe);
+    this.#inFlight.delete(probe);
     const known = must(this.#known.get(id), 'what is probed');
     expect(known.probe).toBe(probe);
     known.probe = undefined;
@@ -114,8 +114,8 @@ class History {
     const isOverdue = ({ probe, sinceMs }: Known): boolean =>
       probe !== undefined && this.#nowMs - sinceMs >= limits.probeTimeoutMs;
     if (event.type === 'woken') expect([...this.#known.values()].filter(isOverdue)).toEqual([]);
-    this.figures.busiest = Math.max(this.figures.busiest, this.#underWay.size);
-    expect(this.#underWay.size).toBeLessThanOrEqual(limits.probesUnderWayMax);
+    this.figures.busiest = Math.max(this.figures.busiest, this.#inFlight.size);
+    expect(this.#inFlight.size).toBeLessThanOrEqual(limits.probesUnderWayMax);
     expect(this.#core.size).toBe(this.#known.size);
     const differs = [...this.#known].filter(([id, { listed }]) => this.#core.isListed(id) !== listed);
     expect(differs).toEqual([]);
@@ -179,8 +179,8 @@ class History {
       return;
     }
     if (effect.type === 'cancel') {
-      expect(this.#underWay.get(effect.probe)).toBe(effect.id);
-      this.#underWay.delete(effect.probe);
+      expect(this.#inFlight.get(effect.probe)).toBe(effect.id);
+      this.#inFlight.delete(effect.probe);
       const cancelled = this.#known.get(effect.id);
       if (cancelled?.probe !== effect.probe) return;
       cancelled.probe = undefined;
@@ -194,7 +194,7 @@ class History {
         expect(known.probe).toBeUndefined();
         known.probe = effect.probe;
         known.sinceMs = this.#nowMs;
-        this.#underWay.set(effect.probe, effect.id);
+        this.#inFlight.set(effect.probe, effect.id);
         this.figures.probes += 1;
         return;
       case 'put':

@@ -32,7 +32,7 @@ class Session {
   readonly core = new ProbingCore({ seed: 1 });
   nowMs = 0;
   wakeMs: number | undefined;
-  readonly underWay = new Map<number, string>();
+  readonly inFlight = new Map<number, string>();
 
   enrol(id: string, listed = true): string[] {
     return this.#lines(this.core.step({ type: 'enrolled', id, nowMs: this.nowMs, listed }));
@@ -43,9 +43,9 @@ class Session {
   }
 
   /** Completes a probe, by default the latest. */
-  answer(outcome: ProbeOutcome | string, probe = Math.max(...this.underWay.keys())): string[] {
-    const id = this.underWay.get(probe) ?? 'a';
-    this.underWay.delete(probe);
+  answer(outcome: ProbeOutcome | string, probe = Math.max(...this.inFlight.keys())): string[] {
+    const id = this.inFlight.get(probe) ?? 'a';
+    this.inFlight.delete(probe);
     const given = typeof outcome === 'string' ? { ok: false as const, why: outcome } : outcome;
     return this.#lines(this.core.step({ type: 'probed', id, probe, nowMs: this.nowMs, outcome: given }));
   }
@@ -66,8 +66,8 @@ class Session {
   #lines(effects: readonly ProbingEffect[]): string[] {
     for (const effect of effects) {
       if (effect.type === 'wake') this.wakeMs = effect.atMs;
-      if (effect.type === 'cancel') this.underWay.delete(effect.probe);
-      if (effect.type === 'probe') this.underWay.set(effect.probe, effect.id);
+      if (effect.type === 'cancel') this.inFlight.delete(effect.probe);
+      if (effect.type === 'probe') this.inFlight.set(effect.probe, effect.id);
     }
     return effects.map(line);
   }
@@ -201,10 +201,10 @@ describe('probing', () => {
       session.nowMs = index;
       session.enrol(`i${index}`);
     }
-    expect(session.underWay.size).toBe(limits.probesUnderWayMax);
+    expect(session.inFlight.size).toBe(limits.probesUnderWayMax);
     expect(session.answer(ok, 10)).toContain(`probe i${limits.probesUnderWayMax} #65`);
     expect(session.answer(ok, 20)).toContain(`probe i${limits.probesUnderWayMax + 1} #66`);
-    expect(session.underWay.size).toBe(limits.probesUnderWayMax);
+    expect(session.inFlight.size).toBe(limits.probesUnderWayMax);
   });
 });
 
@@ -226,7 +226,7 @@ describe('a mass failure of probes', () => {
     pass(ms: number): void {
       const endMs = this.session.nowMs + ms;
       for (;;) {
-        for (const [probe, id] of [...this.session.underWay]) {
+        for (const [probe, id] of [...this.session.inFlight]) {
           this.lines.push(...this.session.answer(this.failing.has(id) ? 'refused' : ok, probe));
         }
         if ((this.session.wakeMs ?? endMs) >= endMs) break;

@@ -19,7 +19,7 @@ const silent: Pick<typeof parrot, 'say'> = {
   },
 };
 
-const underWay = ({ grpc }: Instance) => expect.poll(() => grpc.callsUnderWay);
+const inFlight = ({ grpc }: Instance) => expect.poll(() => grpc.callsUnderWay);
 
 describe('load limits for gRPC calls', () => {
   it('counts calls against the in-flight limit, and frees their slots when they end', async () => {
@@ -28,14 +28,14 @@ describe('load limits for gRPC calls', () => {
     const { service } = await stage.gateway([instance.port], {}, { services });
     const taken = stage.session(service.address);
     for (let call = 0; call < 2; call++) post(taken, say, emptyFrame).catch(() => {});
-    await underWay(instance).toBe(2);
+    await inFlight(instance).toBe(2);
     const session = stage.session(service.address);
     const { headers } = await post(session, say, emptyFrame);
     expect(headers).toMatchObject({ 'grpc-status': '14', 'grpc-retry-pushback-ms': '1000' });
     taken.destroy();
-    await underWay(instance).toBe(0);
+    await inFlight(instance).toBe(0);
     post(session, say, emptyFrame).catch(() => {});
-    await underWay(instance).toBe(1);
+    await inFlight(instance).toBe(1);
   });
 
   it('sheds calls of a sheddable route at 70 percent of the in-flight limit', async () => {
@@ -44,7 +44,7 @@ describe('load limits for gRPC calls', () => {
     const { service } = await stage.gateway([instance.port], { priority: 'sheddable' }, { services });
     const session = stage.session(service.address);
     for (let call = 0; call < 7; call++) post(session, say, emptyFrame).catch(() => {});
-    await underWay(instance).toBe(7);
+    await inFlight(instance).toBe(7);
     const { headers } = await post(session, say, emptyFrame);
     expect(headers).toMatchObject({ 'grpc-status': '14', 'grpc-retry-pushback-ms': '1000' });
   });
@@ -71,7 +71,7 @@ describe('load limits for gRPC calls', () => {
     );
     const flood = await connect();
     flood.write(Buffer.concat([opening, ...calls]));
-    await underWay(instance).toBe(callsMax);
+    await inFlight(instance).toBe(callsMax);
     expect((await post(session, { ':path': '/test.Subject/List' }, emptyFrame)).trailers).toMatchObject({
       'grpc-status': '0',
     });

@@ -55,7 +55,7 @@ function verdict(fleet: Fleet, balance: string, samples: readonly Sample[], kill
       return error?.mayHaveExecuted === true && atMs >= kill.atMs && atMs <= kill.goneAtMs + newsMs;
     });
   const failedPosts = failuresOf(posts);
-  const isOwed = (sample: Sample) => kills.some((kill) => wasUnderWay(sample, kill, fleet.first.id));
+  const isOwed = (sample: Sample) => kills.some((kill) => wasInFlight(sample, kill, fleet.first.id));
   const figures = {
     kills: kills.length,
     gets: gets.length,
@@ -80,7 +80,7 @@ function verdict(fleet: Fleet, balance: string, samples: readonly Sample[], kill
   return figures;
 }
 
-function wasUnderWay({ startedAtMs, endedAtMs, error }: Sample, kill: Kill, id: string): boolean {
+function wasInFlight({ startedAtMs, endedAtMs, error }: Sample, kill: Kill, id: string): boolean {
   const isCutOff = error?.code === 'unavailable' && error.mayHaveExecuted && error.message.includes(id);
   return isCutOff && startedAtMs <= kill.goneAtMs + newsMs && endedAtMs >= kill.atMs;
 }

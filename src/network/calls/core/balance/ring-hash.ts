@@ -28,10 +28,10 @@ export class RingHash implements Balancer {
 
   pick(candidates: readonly Endpoint[], nowMs: number, key: string | undefined): Endpoint {
     if (key === undefined) return this.#others.pick(candidates, nowMs, key);
-    let underWay = 1;
+    let load = 1;
     let shares = 0;
     for (const { inFlight, streams, share } of candidates) {
-      underWay += inFlight + streams;
+      load += inFlight + streams;
       shares += share;
     }
     let first: Endpoint | undefined;
@@ -39,7 +39,7 @@ export class RingHash implements Balancer {
       const endpoint = must(this.#endpoints.get(id), 'instance on the ring');
       if (!candidates.includes(endpoint)) continue;
       first ??= endpoint;
-      const fair = (underWay * endpoint.share) / shares;
+      const fair = (load * endpoint.share) / shares;
       const { inFlight, streams } = endpoint;
       if (inFlight + streams + 1 <= Math.ceil(limits.ringLoadFactor * fair)) return endpoint;
     }
