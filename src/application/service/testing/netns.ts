@@ -1,6 +1,7 @@
 import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { limits } from './limits.ts';
@@ -95,8 +96,8 @@ export class Network {
     const tcpdump = spawn(program, [...args, ...'tcpdump -i sw -Z root -B 65536 -U -w -'.split(' ')]);
     this.#holders.push(tcpdump);
     const chunks = tcpdump.stdout.toArray();
-    const said = String((await once(tcpdump.stderr, 'data'))[0]);
-    if (!said.startsWith('tcpdump: listening')) throw new Error(`Cannot capture with tcpdump: ${said}`);
+    const [line] = await once(createInterface(tcpdump.stderr), 'line');
+    if (!line.startsWith('tcpdump: listening')) throw new Error(`Cannot capture with tcpdump: ${line}`);
     return async () => {
       tcpdump.kill('SIGINT');
       return Buffer.concat(await chunks);
