@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
-import { copyCheckout, root, terminalIn, tryApp } from './testing/user.ts';
+import { copyCheckout, expectLibraryToWork, root, terminalIn, tryApp } from './testing/user.ts';
 
 const work = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-install-')));
 afterAll(() => fs.promises.rm(work, { recursive: true, force: true }), 120_000);
@@ -28,6 +28,7 @@ it('packs, creates a project from the tarball, installs it and runs it', async (
   await terminal('.').run('npx --yes --package "$PWD"/holdfast-*.tgz holdfast init shop');
   const user = terminal('shop');
   await user.run('npm install');
+  await expectLibraryToWork(user);
   const app = await tryApp(user);
   expect(await app.holdfast('backup ../shop.tgz')).toContain('Wrote and verified');
   await app.stop();

@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { copyCheckout, root, terminalIn, tryApp, up } from './testing/user.ts';
+import { copyCheckout, expectLibraryToWork, root, terminalIn, tryApp, up } from './testing/user.ts';
 
 const work = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-package-')));
 const clone = path.join(work, 'clone');
@@ -21,18 +21,6 @@ async function expectAppToWork(user, config) {
   const app = await tryApp(user, config);
   expect(await app.holdfast('drill kill')).toMatch(/passed .* no errors[\s\S]*invariant +kept/);
   await app.stop();
-}
-
-const entries = Object.keys(readJson(root, 'package.json').exports)
-  .filter((entry) => !/package\.json|acceptance|browser/.test(entry))
-  .map((entry) => `holdfast${entry.slice(1)}`);
-
-/** Every entry point loads, and compiles under a plain strict config that also checks the declarations. */
-async function expectLibraryToWork({ cwd, run }) {
-  const lines = entries.map((entry, index) => `export * as entry${index} from '${entry}';\n`).join('');
-  fs.writeFileSync(path.join(cwd, 'entries.mts'), lines);
-  await run('node entries.mts');
-  await run(`${root}/node_modules/.bin/tsc --ignoreConfig --noEmit --strict --module nodenext entries.mts`);
 }
 
 beforeAll(async () => {

@@ -111,3 +111,15 @@ export async function tryApp(user, config) {
   await script.arrayBuffer();
   return app;
 }
+
+const entries = Object.keys(JSON.parse(fs.readFileSync(path.join(root, 'package.json'), 'utf8')).exports)
+  .filter((entry) => !/package\.json|acceptance|browser/.test(entry))
+  .map((entry) => `holdfast${entry.slice(1)}`);
+
+/** Every entry point loads, and compiles under a plain strict config that also checks the declarations. */
+export async function expectLibraryToWork({ cwd, run }) {
+  const lines = entries.map((entry, index) => `export * as entry${index} from '${entry}';\n`).join('');
+  fs.writeFileSync(path.join(cwd, 'entries.mts'), lines);
+  await run('node entries.mts');
+  await run(`${root}/node_modules/.bin/tsc --ignoreConfig --noEmit --strict --module nodenext entries.mts`);
+}

@@ -1,5 +1,4 @@
 import type { Socket } from 'node:net';
-import type pg from 'pg';
 import { LeftSimulation } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
 import { errorField, type Message, MessageReader, query, typeOf } from './wire.ts';
@@ -22,11 +21,10 @@ export class Backend {
   #received: Message[] = [];
   #failure: Error | undefined;
 
-  constructor(client: pg.Client, database: string) {
+  constructor(socket: Socket, pid: number, database: string) {
     this.database = database;
-    this.pid = Reflect.get(client, 'processID');
-    this.#socket = client.connection.stream as Socket;
-    client.on('error', () => {});
+    this.pid = pid;
+    this.#socket = socket;
     this.#socket.removeAllListeners('data').on('data', (bytes: Buffer) => this.#read(bytes));
     // `lock_timeout` does not end every wait, and a statement may have reset it.
     this.#socket.setTimeout(limits.statementRealMsMax).on('timeout', () => {

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import type { Socket } from 'node:net';
 import pg from 'pg';
 import { Backend } from './backend.ts';
 import { ServerUnusable } from './errors.ts';
@@ -59,7 +60,12 @@ export class RealDatabases {
     place.isUsed = true;
     const idle = place.idle.pop();
     if (idle !== undefined) return idle;
-    const backend = new Backend(await this.#connect(place.name), database);
+    const client = await this.#connect(place.name);
+    const backend = new Backend(
+      client.connection.stream as Socket,
+      Reflect.get(client, 'processID'),
+      database,
+    );
     this.#backends.push(backend);
     await backend.reset();
     return backend;
