@@ -2,14 +2,11 @@ import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { adoptKeyFile } from '../foundation/cluster-key/index.ts';
 import { parseEnvFile } from '../foundation/std/index.ts';
-import { findWorkspace, shown, type WorkspaceOptions } from './workspace.ts';
-
-/** A `.env` that cannot be used. The message names the file and the line. */
-export class EnvFileError extends Error {}
+import { failure } from './invocation.ts';
+import { shown } from './workspace.ts';
 
 /** Adds the variables of the `.env` beside the config to the environment. Those already set are kept. */
-export function loadEnvFile(options: WorkspaceOptions, folder: string): void {
-  const { configFile } = findWorkspace(options, folder);
+export function loadEnvFile(configFile: string | undefined, folder: string): void {
   if (configFile === undefined) return;
   const file = join(dirname(configFile), '.env');
   // A folder of that name is usually a Python virtual environment.
@@ -19,7 +16,7 @@ export function loadEnvFile(options: WorkspaceOptions, folder: string): void {
     for (const [name, value] of Object.entries(parseEnvFile(readFileSync(file), warn)))
       process.env[name] ??= value;
   } catch (error) {
-    throw new EnvFileError(`${shown(file, folder)}: ${(error as Error).message}`);
+    throw failure(`${shown(file, folder)}: ${(error as Error).message}`);
   }
   followKeyFile(process.env, dirname(configFile));
 }
@@ -31,6 +28,6 @@ export function followKeyFile(environment: NodeJS.ProcessEnv, folder: string): v
   try {
     environment.CLUSTER_KEY = adoptKeyFile(environment.CLUSTER_KEY_FILE);
   } catch (error) {
-    throw new EnvFileError(`CLUSTER_KEY_FILE ${(error as Error).message}`);
+    throw failure(`CLUSTER_KEY_FILE ${(error as Error).message}`);
   }
 }

@@ -1,8 +1,9 @@
+import { HoldfastError } from '../foundation/std/index.ts';
 import type { Output } from './terminal/output.ts';
-import type { WorkspaceOptions } from './workspace.ts';
+import type { Workspace, WorkspaceOptions } from './workspace.ts';
 
-/** One invocation of a command: its arguments and its output streams. */
-export interface Invocation {
+/** One invocation of a command: its arguments, the workspace that they select, and its output streams. */
+export interface Invocation extends Workspace {
   readonly args: readonly string[];
   readonly options: WorkspaceOptions & {
     readonly demo?: boolean | undefined;
@@ -51,8 +52,22 @@ export interface Invocation {
   readonly err: Output;
 }
 
-/** What the file of a command exports. Resolves to the exit code. A HoldfastError is printed, and exits 1. */
-export type RunCommand = (invocation: Invocation) => Promise<number>;
+/**
+ * What the file of a command exports. It resolves to the exit code, which is 0 by default. The message of a
+ * HoldfastError that it throws is printed, and the exit code is then 1, or 2 for a UsageError.
+ */
+export type RunCommand = (invocation: Invocation) => Promise<number | undefined> | Promise<void>;
+
+/** The command line is invalid. */
+export class UsageError extends HoldfastError {
+  constructor(message: string) {
+    super('invalid_argument', message);
+  }
+}
+
+/** Returns the error for a command that cannot be carried out. */
+export const failure = (message: string): HoldfastError =>
+  new HoldfastError('failed_precondition', message);
 
 export const exitCodes = {
   fine: 0,

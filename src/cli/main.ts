@@ -1,30 +1,31 @@
 import { readFileSync } from 'node:fs';
+import { CommanderError } from 'commander';
+import { didYouMean, HoldfastError } from '../foundation/std/index.ts';
 import { builtins } from './builtins/index.ts';
-import { EnvFileError } from './env-file.ts';
-import { exitCodes } from './invocation.ts';
+import { exitCodes, failure, UsageError } from './invocation.ts';
 import { limits } from './limits.ts';
 import { buildProgram, builtinPrefix, isSystem, loadCommand } from './program.ts';
 import { fillSecrets } from './secrets.ts';
 import type { LoadedSystems } from './systems.ts';
 import { standardOutputs } from './terminal/output.ts';
-import type { WorkspaceOptions } from './workspace.ts';
+import { findWorkspace, noConfigText, type WorkspaceOptions } from './workspace.ts';
 
 const typed = process.argv.slice(2);
 const word = firstWord(typed);
 // The supervisor must not block on a slow terminal. Other commands must not lose a line of output.
 const outputs = standardOutputs(process.env, { lossy: word.text === 'up' });
 
-const code = await run().catch((error: unknown) => {
-  if (!(error instanceof EnvFileError)) throw error;
-  outputs.err.line(error.message);
-  return exitCodes.failed;
-});
+try {
+  await run();
+} catch (error) {
+  process.exitCode = report(error);
+}
 const waitMs = word.text === 'up' ? limits.killWaitMaxMs : undefined;
 await Promise.all([outputs.out.flushed(waitMs), outputs.err.flushed(waitMs)]);
 // The process exits explicitly, because a config may have left a timer or a socket open.
-process.exit(code);
+process.exit();
 
-async function run(): Promise<number> {
+async function run(): Promise<void> {
   fillSecrets(process.env);
   const folder = process.cwd();
   const builtin = builtins.find(({ name }) => [name, builtinPrefix + name].includes(word.text ?? ''));
@@ -32,81 +33,57 @@ async function run(): Promise<number> {
   let systems: LoadedSystems = {};
   if (
     !known &&
-    !word.strange &&
+    !word.followsUnknownOption &&
     (builtin || !typed.some((each) => each === '-V' || each === '--version'))
   ) {
     const { loadSystems } = await import('./systems.ts');
     systems = await loadSystems(word.options, folder);
     const isHelp = typed.some((each) => each === '-h' || each === '--help');
     if (word.text === loadCommand) {
-      const why = isHelp ? undefined : await noLoadText(systems, word.options, folder);
-      if (why !== undefined) {
-        outputs.err.line(why);
-        return exitCodes.failed;
-      }
+      if (!isHelp) requireLoad(systems, folder);
     } else if (word.text !== undefined && builtin === undefined && !isSystem(word.text, systems)) {
-      return unknownCommand(word.text, systems);
+      throw unknownCommand(word.text, systems);
     }
   }
-  let exitCode: number = exitCodes.fine;
-  const surroundings = { folder, environment: process.env, ...outputs };
-  const program = buildProgram(surroundings, systems, version(), (finished) => {
-    exitCode = finished;
-  });
-  if (word.text === undefined && !typed.some((each) => each.startsWith('-'))) {
-    program.outputHelp();
-    return exitCodes.fine;
-  }
-  try {
-    await program.parseAsync(typed, { from: 'user' });
-  } catch (error) {
-    const {
-      name,
-      code: reason,
-      exitCode: shown,
-    } = error as { name?: string; code?: string; exitCode?: number };
-    if (name !== 'CommanderError') throw error;
+  const program = buildProgram({ folder, environment: process.env, ...outputs }, systems, version());
+  if (word.text === undefined && !typed.some((each) => each.startsWith('-'))) program.outputHelp();
+  else await program.parseAsync(typed, { from: 'user' });
+}
+
+/** Prints an expected error, unless commander has done so, and returns the exit code. */
+function report(error: unknown): number {
+  if (error instanceof CommanderError) {
     // A system's name without a subcommand prints its help.
-    return shown === 0 || reason === 'commander.help' ? exitCodes.fine : exitCodes.usage;
+    return error.exitCode === 0 || error.code === 'commander.help' ? exitCodes.fine : exitCodes.usage;
   }
-  return exitCode;
+  if (!(error instanceof HoldfastError)) throw error;
+  outputs.err.line(error.message);
+  return error instanceof UsageError ? exitCodes.usage : exitCodes.failed;
 }
 
-/** Explains why no system can be load-tested. Returns undefined if one can. */
-async function noLoadText(
-  { topology, trouble }: LoadedSystems,
-  options: WorkspaceOptions,
-  folder: string,
-): Promise<string | undefined> {
-  if (trouble !== undefined) return `The config cannot be read:\n${trouble}`;
-  if (topology?.systems.some(({ load }) => load !== undefined)) return undefined;
-  if (topology !== undefined) return 'No system in the config has a load (docs/reference/config.md).';
-  const { findWorkspace, noConfigText } = await import('./workspace.ts');
-  return noConfigText(findWorkspace(options, folder), options);
+/** Throws if no system can be load-tested. */
+function requireLoad({ topology, trouble }: LoadedSystems, folder: string): void {
+  if (trouble !== undefined) throw failure(`The config cannot be read:\n${trouble}`);
+  if (topology === undefined)
+    throw failure(noConfigText(findWorkspace(word.options, folder), word.options));
+  if (topology.systems.every(({ load }) => load === undefined))
+    throw failure('No system in the config has a load (docs/reference/config.md).');
 }
 
-async function unknownCommand(name: string, { topology, trouble }: LoadedSystems): Promise<number> {
-  const { didYouMean } = await import('../operations/topology/index.ts');
-  const names = [
-    ...builtins.map((each) => each.name),
-    loadCommand,
-    ...(topology?.systems.map((each) => each.name) ?? []),
-  ];
+function unknownCommand(name: string, { topology, trouble }: LoadedSystems): UsageError {
+  const names = [...builtins, { name: loadCommand }, ...(topology?.systems ?? [])].map((each) => each.name);
   const guess = didYouMean(name, names);
-  outputs.err.line(`There is no command ${name}.${guess} See: npx holdfast --help`);
-  if (trouble !== undefined && guess === '') {
-    outputs.err.line(
-      `The systems' own commands are missing, because the config cannot be read:\n${trouble}`,
-    );
-  }
-  return exitCodes.usage;
+  const text = `There is no command ${name}.${guess} See: npx holdfast --help`;
+  if (trouble === undefined || guess !== '') return new UsageError(text);
+  const why = `The systems' own commands are missing, because the config cannot be read:\n${trouble}`;
+  return new UsageError(`${text}\n${why}`);
 }
 
 interface FirstWord {
   readonly text: string | undefined;
   readonly options: WorkspaceOptions;
   /** An unknown option precedes the word, so the word may be that option's value. */
-  readonly strange: boolean;
+  readonly followsUnknownOption: boolean;
 }
 
 /**
@@ -128,10 +105,10 @@ function firstWord(args: readonly string[]): FirstWord {
       const given = value ?? args[++index];
       if (given !== undefined) options[name] = given;
     } else if (text === undefined && !['-h', '--help', '-V', '--version'].includes(arg)) {
-      return { text, options, strange: true };
+      return { text, options, followsUnknownOption: true };
     }
   }
-  return { text, options, strange: false };
+  return { text, options, followsUnknownOption: false };
 }
 
 function version(): string {

@@ -1,11 +1,11 @@
 import { Command, Help, Option } from 'commander';
-import { HoldfastError } from '../foundation/std/index.ts';
+import type { Topology } from '../operations/topology/index.ts';
 import { type Builtin, builtins } from './builtins/index.ts';
 import { loadEnvFile } from './env-file.ts';
 import { exitCodes, type Invocation } from './invocation.ts';
 import type { LoadedSystems } from './systems.ts';
 import type { Output } from './terminal/output.ts';
-import type { WorkspaceOptions } from './workspace.ts';
+import { findWorkspace } from './workspace.ts';
 
 /** The options of this command come from the systems, so parsing it needs the config. */
 export const loadCommand = 'load';
@@ -19,13 +19,8 @@ export function isSystem(name: string, { topology }: LoadedSystems): boolean {
 
 type Surroundings = Pick<Invocation, 'folder' | 'environment' | 'out' | 'err'>;
 
-/** Builds the commander program. `finish` receives the exit code of the command that ran. */
-export function buildProgram(
-  surroundings: Surroundings,
-  systems: LoadedSystems,
-  version: string,
-  finish: (code: number) => void,
-): Command {
+/** Builds the commander program. The command that runs sets `process.exitCode`. */
+export function buildProgram(surroundings: Surroundings, systems: LoadedSystems, version: string): Command {
   const program = new Command('holdfast')
     .description('Runs services that keep working when parts of them fail.')
     .usage('[options] <command>')
@@ -39,68 +34,59 @@ export function buildProgram(
   for (const builtin of builtins) {
     // If a system has the name of a newer command, it keeps it, and the command becomes `holdfast:<name>`.
     const name = isSystem(builtin.name, systems) ? `${builtinPrefix}${builtin.name}` : builtin.name;
-    addBuiltin(program, { ...builtin, name }, surroundings, finish);
+    addBuiltin(program, { ...builtin, name }, surroundings);
   }
-  addSystems(program, systems, surroundings, finish);
-  addLoads(program, systems, surroundings, finish);
+  if (systems.topology !== undefined) addSystems(program, systems.topology, surroundings);
+  addLoads(program, systems, surroundings);
   return program;
 }
 
+/** Adds the options that select the workspace. */
 function addPlaces(command: Command): void {
   command
     .option('--config <file>', 'the topology (holdfast.config.ts, here or in a folder above)')
     .option('--data <folder>', 'where logs, keys and data are (.holdfast beside the config)');
 }
 
-function addBuiltin(
-  program: Command,
-  builtin: Builtin,
-  surroundings: Surroundings,
-  finish: (code: number) => void,
-): void {
+/** Adds a command whose usage errors refer to its own help. */
+function addCommand(parent: Command, nameAndArgs: string, summary: string): Command {
+  const command = parent.command(nameAndArgs).description(summary);
+  const path = parent.parent === null ? command.name() : `${parent.name()} ${command.name()}`;
+  return command.configureOutput({ outputError: (text, write) => write(errorText(text, `${path} `)) });
+}
+
+function invocationOf(command: Command, surroundings: Surroundings): Invocation {
+  const options = command.optsWithGlobals<Invocation['options']>();
+  return { ...surroundings, ...findWorkspace(options, surroundings.folder), args: command.args, options };
+}
+
+function addBuiltin(program: Command, builtin: Builtin, surroundings: Surroundings): void {
   const { name, args, summary, group, options, examples, load } = builtin;
-  const command = program
-    .command(args === undefined ? name : `${name} ${args}`)
-    .description(summary)
+  const command = addCommand(program, args === undefined ? name : `${name} ${args}`, summary)
     .helpGroup(group)
     .helpOption('-h, --help', 'print this')
     .addHelpText('after', `\n${exampleLines('Examples:', examples).join('\n')}`);
   for (const [flags, meaning] of options ?? []) command.option(flags, meaning);
   if (builtin.passThrough) command.allowUnknownOption().passThroughOptions();
   else addPlaces(command);
-  command.configureOutput({ outputError: (text, write) => write(errorText(text, `${name} `)) });
   command.action(async () => {
-    const options = command.optsWithGlobals<Invocation['options']>();
-    loadEnvFile(options, surroundings.folder);
+    const invocation = invocationOf(command, surroundings);
+    loadEnvFile(invocation.configFile, invocation.folder);
     const run = await load();
-    try {
-      finish(await run({ ...surroundings, args: command.args, options }));
-    } catch (error) {
-      if (!(error instanceof HoldfastError)) throw error;
-      surroundings.err.line(error.message);
-      finish(exitCodes.failed);
-    }
+    process.exitCode = (await run(invocation)) ?? exitCodes.fine;
   });
 }
 
-function addSystems(
-  program: Command,
-  { topology }: LoadedSystems,
-  surroundings: Surroundings,
-  finish: (code: number) => void,
-): void {
-  for (const system of topology?.systems ?? []) {
-    if (topology === undefined || system.commands.length === 0) continue;
-    const parent = program
-      .command(`${system.name}`)
-      .description(system.summary ?? `commands of the system ${system.name}`)
+function addSystems(program: Command, topology: Topology, surroundings: Surroundings): void {
+  for (const { name, summary = `commands of the system ${name}`, commands } of topology.systems) {
+    if (commands.length === 0) continue;
+    const parent = addCommand(program, name, summary)
       .usage('<command> [arguments]')
       .helpGroup('Commands of the systems in the config:')
       .helpCommand(false)
       .enablePositionalOptions();
     addPlaces(parent);
-    parent.configureOutput({ outputError: (text, write) => write(errorText(text, `${system.name} `)) });
-    for (const contributed of system.commands) {
+    for (const contributed of commands) {
       const command = parent
         .command(contributed.name)
         .description(contributed.summary)
@@ -111,47 +97,39 @@ function addSystems(
       contributedUsage.set(command, contributed.usage ?? '');
       command.action(async () => {
         const { runSystemCommand } = await import('./commands/system.ts');
-        const options = command.optsWithGlobals<WorkspaceOptions>();
-        const invocation = { ...surroundings, args: command.args, options };
-        finish(await runSystemCommand(contributed, topology, invocation));
+        process.exitCode = await runSystemCommand(
+          contributed,
+          topology,
+          invocationOf(command, surroundings),
+        );
       });
     }
   }
 }
 
 /** `holdfast load <system>`, with the options that the system has for it. */
-function addLoads(
-  program: Command,
-  { topology }: LoadedSystems,
-  surroundings: Surroundings,
-  finish: (code: number) => void,
-): void {
-  const parent = program
-    .command(loadCommand)
-    .description('put a system under load, and check the responses')
+function addLoads(program: Command, { topology }: LoadedSystems, surroundings: Surroundings): void {
+  const parent = addCommand(program, loadCommand, 'put a system under load, and check the responses')
     .usage('<system> [options]')
     .helpGroup('Put it to the test:')
     .helpCommand(false)
     .enablePositionalOptions();
   contributedUsage.set(parent, '<system>');
   addPlaces(parent);
-  parent.configureOutput({ outputError: (text, write) => write(errorText(text, `${loadCommand} `)) });
   for (const { name, load } of topology?.systems ?? []) {
     if (topology === undefined || load === undefined) continue;
-    const command = parent.command(name).description(load.summary).usage('[options]');
+    const command = addCommand(parent, name, load.summary).usage('[options]');
     const options = (load.options ?? []).map(([flags, meaning]) => new Option(flags, meaning));
     for (const option of options) command.addOption(option);
     addPlaces(command);
-    const place = `${loadCommand} ${name} `;
-    command.configureOutput({ outputError: (text, write) => write(errorText(text, place)) });
     command.action(async () => {
       const { runLoad } = await import('./commands/load.ts');
       const given = options.flatMap((option) => {
         const value = command.getOptionValue(option.attributeName()) as string | true | undefined;
         return value === undefined ? [] : [[option.name(), value] as const];
       });
-      const invocation = { ...surroundings, args: command.args, options: command.optsWithGlobals() };
-      finish(await runLoad(name, load, topology, { ...invocation, given: Object.fromEntries(given) }));
+      const invocation = invocationOf(command, surroundings);
+      process.exitCode = await runLoad(name, load, Object.fromEntries(given), topology, invocation);
     });
   }
 }

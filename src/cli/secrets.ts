@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeError } from '../foundation/std/index.ts';
-import { EnvFileError, followKeyFile } from './env-file.ts';
+import { followKeyFile } from './env-file.ts';
+import { failure } from './invocation.ts';
 
 /**
  * Replaces `{secret:name}` in variables with the file of that name in the folder `HOLDFAST_SECRETS`. A
@@ -21,9 +22,7 @@ export function fillSecrets(environment: NodeJS.ProcessEnv): void {
         if (secret === '') throw new Error('the file is empty');
         return secret;
       } catch (error) {
-        throw new EnvFileError(
-          `${variable} needs the secret ${name} in ${folder}: ${describeError(error)}`,
-        );
+        throw failure(`${variable} needs the secret ${name} in ${folder}: ${describeError(error)}`);
       }
     });
   }

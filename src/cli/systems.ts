@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { loadTopology, type Topology } from '../operations/topology/index.ts';
 import { loadEnvFile } from './env-file.ts';
 import { limits } from './limits.ts';
@@ -13,21 +14,13 @@ export interface LoadedSystems {
 export async function loadSystems(options: WorkspaceOptions, folder: string): Promise<LoadedSystems> {
   const { configFile } = findWorkspace(options, folder);
   if (configFile === undefined) return {};
-  loadEnvFile(options, folder);
+  loadEnvFile(configFile, folder);
   // Help must be printed whatever a config does, even if it never finishes loading.
-  let timeout: NodeJS.Timeout | undefined;
-  const late = new Promise<LoadedSystems>((resolve) => {
-    timeout = setTimeout(() => {
-      resolve({
-        trouble: `  ${configFile} takes longer than ${limits.helpConfigWaitMaxMs / 1000} s to load`,
-      });
-    }, limits.helpConfigWaitMaxMs);
-  });
-  const loaded = loadTopology(configFile, { from: folder }).then((outcome): LoadedSystems => {
-    if (outcome.ok) return { topology: outcome.topology };
-    return { trouble: outcome.lines.map((line) => `  ${line}`).join('\n') };
-  });
-  const first = await Promise.race([loaded, late]);
-  clearTimeout(timeout);
-  return first;
+  const late = `${configFile} takes longer than ${limits.helpConfigWaitMaxMs / 1000} s to load`;
+  const loaded = await Promise.race([
+    setTimeout(limits.helpConfigWaitMaxMs, { ok: false, lines: [late] } as const),
+    loadTopology(configFile, { from: folder }),
+  ]);
+  if (loaded.ok) return { topology: loaded.topology };
+  return { trouble: loaded.lines.map((line) => `  ${line}`).join('\n') };
 }

@@ -10,7 +10,7 @@ const action = (name: Action, summary: string, examples: Builtin['examples']): B
   summary,
   group: acting,
   examples,
-  load: async () => (await import('../commands/act.ts')).actCommand(name),
+  load: async () => (await import('../commands/act.ts')).act.bind(undefined, name),
 });
 
 /** The commands that inject faults and act on instances. */

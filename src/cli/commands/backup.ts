@@ -9,8 +9,7 @@ import { openSite } from '../backup/open-site.ts';
 import { whilePaused } from '../backup/pause.ts';
 import type { Site } from '../backup/site.ts';
 import { upStores } from '../backup/up-site.ts';
-import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
-import { findWorkspace } from '../workspace.ts';
+import { exitCodes, failure, type Invocation, type RunCommand } from '../invocation.ts';
 
 /** `holdfast backup <file>` */
 export const run: RunCommand = async (invocation) => {
@@ -35,19 +34,18 @@ export const run: RunCommand = async (invocation) => {
   return exitCodes.failed;
 };
 
-function checkDestination(file: string, { options, folder }: Invocation): void {
-  const refuse = (text: string): HoldfastError => new HoldfastError('invalid_argument', text);
-  const { dataFolder } = findWorkspace(options, folder);
+function checkDestination(file: string, { options, dataFolder }: Invocation): void {
   if (upStores.some((store) => `${file}${sep}`.startsWith(join(dataFolder, store, sep)))) {
-    throw refuse(`${file} is inside the data that it would hold: choose another folder.`);
+    throw failure(`${file} is inside the data that it would hold: choose another folder.`);
   }
   if (!statSync(dirname(file), { throwIfNoEntry: false })?.isDirectory()) {
-    throw refuse(`There is no folder ${dirname(file)}.`);
+    throw failure(`There is no folder ${dirname(file)}.`);
   }
   const existing = statSync(file, { throwIfNoEntry: false });
-  if (existing?.isFile() === false) throw refuse(`${file} is not a regular file: give the archive a name.`);
+  if (existing?.isFile() === false)
+    throw failure(`${file} is not a regular file: give the archive a name.`);
   if (existing && !options.yes)
-    throw refuse(`${file} exists: choose another name, or replace it with --yes.`);
+    throw failure(`${file} exists: choose another name, or replace it with --yes.`);
 }
 
 /** Resolves to what went wrong when the services were started again, if anything. */

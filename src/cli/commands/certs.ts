@@ -6,24 +6,21 @@ import { describeError } from '../../foundation/std/index.ts';
 import { describeCertificate, identityHost } from '../../foundation/tls/index.ts';
 import { issueCertificate } from '../../foundation/tls/issue/index.ts';
 import { caDays, dayMs, memberHosts, openAuthority } from '../certificates.ts';
-import { exitCodes, type RunCommand } from '../invocation.ts';
+import { failure, type RunCommand, UsageError } from '../invocation.ts';
 import { replaceFile } from '../replace-file.ts';
-import { findWorkspace, shown } from '../workspace.ts';
+import { shown } from '../workspace.ts';
 
 const defaultDays = 90;
 const sharedName = 'cluster';
 
 /** `holdfast certs [name...]`: creates the CA if there is none, and issues or renews each certificate. */
-export const run: RunCommand = async ({ args, options, folder, out, err }) => {
+export const run: RunCommand = async ({ args, options, folder, dataFolder, out }) => {
   const names = args.length > 0 ? args : [sharedName];
   const days = Number(options.days ?? defaultDays);
   const hosts = options.hosts?.split(',').map((host) => host.trim());
   const problem = usageProblem(names, hosts ?? [], days);
-  if (problem !== undefined) {
-    err.line(problem);
-    return exitCodes.usage;
-  }
-  const home = resolve(folder, options.out ?? join(findWorkspace(options, folder).dataFolder, 'tls'));
+  if (problem !== undefined) throw new UsageError(problem);
+  const home = resolve(folder, options.out ?? join(dataFolder, 'tls'));
   try {
     const issuer = openAuthority(home);
     const caEndMs = new X509Certificate(issuer.cert).validToDate.getTime();
@@ -49,10 +46,8 @@ export const run: RunCommand = async ({ args, options, folder, out, err }) => {
     for (const [variable, file] of Object.entries(variables)) {
       out.exact(`  HOLDFAST_TLS_${variable}=${join(home, names[0] ?? '', file)}`);
     }
-    return exitCodes.fine;
   } catch (error) {
-    err.line(`Cannot issue certificates in ${shown(home, folder)}: ${describeError(error)}`);
-    return exitCodes.failed;
+    throw failure(`Cannot issue certificates in ${shown(home, folder)}: ${describeError(error)}`);
   }
 };
 

@@ -1,10 +1,8 @@
-import { describeError } from '../../foundation/std/index.ts';
 import { clusterTls, secureConnectionsTo } from '../../foundation/tls/index.ts';
 import { type ClusterPlace, type ProcessRow, registeredProcesses } from '../../operations/control/index.ts';
-import type { Invocation } from '../invocation.ts';
+import { failure, type Invocation } from '../invocation.ts';
 import { findRunning } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
-import { findWorkspace } from '../workspace.ts';
 import { notRunningText } from './not-running.ts';
 
 export interface Cluster {
@@ -15,26 +13,17 @@ export interface Cluster {
 
 /**
  * Finds the running processes: through the `holdfast up` of the data folder, or else through the registry
- * that `HOLDFAST_REGISTRY` names. Prints why and resolves to undefined if neither responds.
+ * that `HOLDFAST_REGISTRY` names. Throws if neither responds.
  */
-export async function findCluster(invocation: Invocation): Promise<Cluster | undefined> {
-  const { options, folder, environment, err } = invocation;
-  const { dataFolder } = findWorkspace(options, folder);
+export async function findCluster({ dataFolder, environment }: Invocation): Promise<Cluster> {
   const found = await findRunning(dataFolder);
   if (found.kind === 'running') {
-    return {
-      processes: found.list.processes,
-      key: environment.CLUSTER_KEY || readClusterKey(dataFolder) || '',
-    };
+    const key = environment.CLUSTER_KEY || readClusterKey(dataFolder) || '';
+    return { processes: found.list.processes, key };
   }
-  try {
-    const place = await deployedAt(environment);
-    if (place !== undefined) return { processes: await registeredProcesses(place), key: place.key };
-    err.line(notRunningText(found, dataFolder));
-  } catch (error) {
-    err.line(describeError(error));
-  }
-  return undefined;
+  const place = await deployedAt(environment);
+  if (place === undefined) throw failure(notRunningText(found, dataFolder));
+  return { processes: await registeredProcesses(place), key: place.key };
 }
 
 /** The deployment that the environment names, if any. Rejects with `invalid_argument` for a bad variable. */

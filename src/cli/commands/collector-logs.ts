@@ -2,7 +2,7 @@ import { EventSourceParserStream } from 'eventsource-parser/stream';
 import { describeError, keyHeader } from '../../foundation/std/index.ts';
 import { failureOf, type WireError } from '../../operations/control/index.ts';
 import { didYouMean } from '../../operations/topology/index.ts';
-import { exitCodes, type Invocation } from '../invocation.ts';
+import { failure, type Invocation, UsageError } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import type { LogLine } from './log-reader.ts';
 
@@ -24,21 +24,25 @@ export interface LogQuery {
   readonly show: (lines: readonly LogLine[]) => void;
 }
 
+interface TailEvent {
+  readonly records?: readonly LogRecord[];
+  /** The number of records that the collector dropped. */
+  readonly left?: number;
+  /** Why the collector ends the stream. */
+  readonly why?: string;
+}
+
 const from = '1d';
 const pageLengthMax = 1_000;
 
-/** `holdfast logs` in a deployment: the last day's records from its collector. Resolves to the exit code. */
-export async function showCollectorLogs(query: LogQuery, invocation: Invocation): Promise<number> {
+/** `holdfast logs` in a deployment: the last day's records from its collector. */
+export async function showCollectorLogs(query: LogQuery, invocation: Invocation): Promise<void> {
   const { collector, count, show } = query;
   const { args, options, environment, out, err } = invocation;
   const request = async (path: string, parameters: object, isEndless = false): Promise<Response> => {
-    const response = await fetch(
-      new URL(`/v1/${path}?${new URLSearchParams({ ...parameters })}`, collector),
-      {
-        headers: { [keyHeader]: environment.CLUSTER_KEY ?? '' },
-        signal: isEndless ? null : AbortSignal.timeout(limits.collectorTimeoutMs),
-      },
-    );
+    const url = new URL(`/v1/${path}?${new URLSearchParams({ ...parameters })}`, collector);
+    const signal = isEndless ? null : AbortSignal.timeout(limits.collectorTimeoutMs);
+    const response = await fetch(url, { headers: { [keyHeader]: environment.CLUSTER_KEY ?? '' }, signal });
     if (!response.ok) throw failureOf((await response.json()) as WireError);
     return response;
   };
@@ -46,10 +50,8 @@ export async function showCollectorLogs(query: LogQuery, invocation: Invocation)
     const { instances } = (await (await request('instances', { from })).json()) as { instances: Sender[] };
     const known = [...new Set(instances.flatMap(({ service, instance }) => [service, instance]))];
     const unknown = args.find((name) => !known.includes(name));
-    if (unknown !== undefined) {
-      err.line(`The collector has no log of ${unknown}.${didYouMean(unknown, known)}`);
-      return exitCodes.usage;
-    }
+    if (unknown !== undefined)
+      throw new UsageError(`The collector has no log of ${unknown}.${didYouMean(unknown, known)}`);
     const filter = filterOf(args, instances);
     // The tail is opened first, so that nothing falls between it and the history.
     const tail = options.follow === true ? await request('logs/tail', filter, true) : undefined;
@@ -63,27 +65,23 @@ export async function showCollectorLogs(query: LogQuery, invocation: Invocation)
       after = page.next;
     }
     show(recent.toReversed().map(lineOf));
-    if (!tail?.body) return exitCodes.fine;
+    if (!tail?.body) return;
     const shown = new Set(recent.map((record) => JSON.stringify(lineOf(record))));
     const events = tail.body
       .pipeThrough(new TextDecoderStream())
       .pipeThrough(new EventSourceParserStream());
     for await (const { data } of events) {
-      const {
-        records = [],
-        left,
-        why,
-      } = JSON.parse(data) as { records?: LogRecord[]; left?: number; why?: string };
+      const { records = [], left, why } = JSON.parse(data) as TailEvent;
       show(records.map(lineOf).filter((line) => !shown.delete(JSON.stringify(line))));
       if (left) err.line(`${left} more lines came too fast to be shown.`);
       if (why !== undefined) throw new Error(why);
       await out.flushed();
-      if (!out.open) return exitCodes.fine;
+      if (!out.open) return;
     }
     throw new Error('It closed the connection.');
   } catch (error) {
-    err.line(`The logs cannot be read from the collector at ${collector}: ${describeError(error)}`);
-    return exitCodes.failed;
+    if (error instanceof UsageError) throw error;
+    throw failure(`The logs cannot be read from the collector at ${collector}: ${describeError(error)}`);
   }
 }
 

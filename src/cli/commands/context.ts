@@ -1,25 +1,21 @@
 import { HoldfastError, must } from '../../foundation/std/index.ts';
+import { urlOf } from '../../operations/control/index.ts';
 import type { CommandContext, Topology } from '../../operations/topology/index.ts';
 import type { Invocation } from '../invocation.ts';
 import { Progress } from '../terminal/progress.ts';
 import { type Found, findRunning } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
-import { loopback } from '../up/options.ts';
-import { findWorkspace } from '../workspace.ts';
 
 /** Builds the context for a system's commands, with the running `up` if there is one. */
 export async function commandContext(
   topology: Topology,
-  { args, options, folder, environment, out, err }: Invocation,
+  { args, dataFolder, environment, out, err }: Invocation,
 ): Promise<{ readonly context: CommandContext; readonly found: Found; readonly progress: Progress }> {
-  const { dataFolder } = findWorkspace(options, folder);
   const found = await findRunning(dataFolder);
   const running = found.kind === 'running' ? found.list.processes : undefined;
   const live = running?.filter(({ pid }) => pid !== null) ?? topology.processes;
   const placesOf = (service: string): readonly string[] =>
-    live
-      .filter((each) => each.service === service && each.port !== 0)
-      .map(({ port }) => `http://${loopback}:${port}`);
+    live.filter((each) => each.service === service && each.port !== 0).map(urlOf);
   const addressesOf = (service: string): readonly string[] => {
     const places = placesOf(service);
     if (places.length > 0) return places;
@@ -37,7 +33,7 @@ export async function commandContext(
     instancesOf: (service) =>
       (running ?? [])
         .filter((each) => each.service === service && each.pid !== null)
-        .map(({ instance, port }) => ({ name: instance, address: `http://${loopback}:${port}` })),
+        .map((row) => ({ name: row.instance, address: urlOf(row) })),
     registries: placesOf('registry'),
     clusterKey: environment.CLUSTER_KEY || readClusterKey(dataFolder),
     dataFolder,

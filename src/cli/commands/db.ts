@@ -4,62 +4,41 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { DatabaseReport } from '../../application/service/index.ts';
-import { engineUrl, readLayout } from '../../operations/engines/index.ts';
-import { fillPlaceholders, type ProcessSpec, programVariables } from '../../operations/topology/index.ts';
-import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
+import { type ProcessSpec, programVariables } from '../../operations/topology/index.ts';
+import { exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
 import { limits } from '../limits.ts';
-import { tableLines } from '../terminal/table.ts';
-import { findRunning } from '../up/driver/control-client.ts';
+import { serviceSpecs } from '../service-specs.ts';
+import { plainTable } from '../terminal/table.ts';
 import { loopback } from '../up/options.ts';
 import { saveTypes, typesFileOf } from './db-types.ts';
-import { loadProject } from './project.ts';
+import { type Project, requireProject } from './project.ts';
+import { checkServices } from './services.ts';
 
 type Found = DatabaseReport & { readonly kind: 'found'; readonly service: string };
 
 /** `holdfast db status|migrate|types [service...]`, which works whether or not the topology is running. */
 export const run: RunCommand = async (invocation) => {
-  const { args, options, err } = invocation;
+  const { args, options, environment } = invocation;
   const [command, ...names] = args;
-  if (command !== 'status' && command !== 'migrate' && command !== 'types') {
-    err.line(
-      `"${command}" is not a database command: use status, migrate or types. See: npx holdfast db --help`,
-    );
-    return exitCodes.usage;
-  }
+  const help = 'See: npx holdfast db --help';
+  if (command !== 'status' && command !== 'migrate' && command !== 'types')
+    throw new UsageError(`"${command}" is not a database command: use status, migrate or types. ${help}`);
   const misplaced = command === 'types' ? options.json && '--json' : options.check && '--check';
-  if (misplaced) {
-    err.line(`${misplaced} does not apply to db ${command}. See: npx holdfast db --help`);
-    return exitCodes.usage;
-  }
-  const project = await loadProject(invocation);
-  if (project === undefined) return exitCodes.failed;
-  const { topology, configFile, dataFolder } = project;
-  // Nothing listens, but a service may check that the addresses in its environment are valid.
-  const placed = topology.processes.map((spec, index) => ({
-    ...spec,
-    port: spec.port || index + 1,
-  }));
-  const up = await findRunning(dataFolder);
-  const hasEngines = up.kind === 'running' && up.list.processes.some(({ role }) => role === 'engine');
-  const urlOf = hasEngines ? engineUrl.bind(undefined, readLayout(dataFolder)) : undefined;
-  const specs = fillPlaceholders(placed, { host: loopback, dataFolder }, urlOf).filter(
-    ({ role }) => role === 'service',
-  );
-  const services = new Map(specs.map((spec) => [spec.service, spec]));
-  const unknown = names.find((name) => !services.has(name));
-  if (unknown !== undefined) {
-    err.line(`There is no service ${unknown}. The services are: ${[...services.keys()].join(', ')}.`);
-    return exitCodes.usage;
-  }
-
+  if (misplaced) throw new UsageError(`${misplaced} does not apply to db ${command}. ${help}`);
+  const project = await requireProject(invocation);
+  const services = await serviceSpecs(withValidPorts(project.topology.processes), project.dataFolder);
+  checkServices(names, [...services.keys()]);
   const chosen = [...services.values()].filter(
     ({ service }) => names.length === 0 || names.includes(service),
   );
-  const query = (spec: ProcessSpec): Promise<DatabaseReport> =>
-    askDatabase(spec, command, { ...invocation, folder: dirname(configFile) }, dataFolder);
-  if (command === 'types') return writeTypes(chosen, query, dirname(configFile), invocation);
+  const query: Query = (spec) => queryDatabase(spec, command, project, environment);
+  if (command === 'types') return writeTypes(chosen, query, dirname(project.configFile), invocation);
   return showDatabases(chosen, query, invocation);
 };
+
+/** Nothing listens, but a service may check that the addresses in its environment are valid. */
+export const withValidPorts = (specs: readonly ProcessSpec[]): ProcessSpec[] =>
+  specs.map((spec, index) => ({ ...spec, port: spec.port || index + 1 }));
 
 type Query = (spec: ProcessSpec) => Promise<DatabaseReport>;
 
@@ -106,26 +85,19 @@ async function showDatabases(
       hasFailed = true;
     }
   }
-  if (options.json === true)
-    out.exact(
-      JSON.stringify(
-        found.map(({ kind, ...rest }) => rest),
-        undefined,
-        2,
-      ),
-    );
+  if (options.json === true) out.json(found.map(({ kind, ...rest }) => rest));
   else if (found.length === 0 && !hasFailed) out.line('No service declares a database.');
-  else if (command === 'migrate') for (const each of found) out.line(migratedText(each));
-  else if (found.length > 0) for (const line of statusLines(found, invocation)) out.line(line);
+  else if (command === 'migrate') out.lines(found.map(migratedText));
+  else if (found.length > 0) out.lines(statusLines(found, invocation));
   return hasFailed ? exitCodes.failed : exitCodes.fine;
 }
 
 /** Starts the service's program, in which `runService` carries out the command instead of serving. */
-export function askDatabase(
+export function queryDatabase(
   spec: ProcessSpec,
   command: string,
-  { folder, environment }: Invocation,
-  dataFolder: string,
+  { configFile, dataFolder }: Project,
+  environment: NodeJS.ProcessEnv,
 ): Promise<DatabaseReport> {
   if (spec.program?.command !== undefined) return Promise.resolve({ kind: 'none' });
   // A program that does not use `runService` would start: it must not disturb a running instance.
@@ -140,7 +112,7 @@ export function askDatabase(
     HOLDFAST_DATABASE_COMMAND: command,
   };
   const child = spawn(process.execPath, [fileURLToPath(spec.main), ...spec.args], {
-    cwd: folder,
+    cwd: dirname(configFile),
     env,
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     windowsHide: true,
@@ -191,10 +163,5 @@ function statusLines(found: readonly Found[], { out }: Invocation): string[] {
       return [...start, name, role, error ?? (lagBytes === undefined ? '' : `${lagBytes} bytes behind`)];
     });
   });
-  const columns = ['SERVICE', 'ENGINE', 'VERSION', 'SERVER', 'ROLE', 'NOTE'].map((title) => ({ title }));
-  return tableLines(
-    out,
-    columns,
-    rows.map((row) => row.map((text) => ({ text }))),
-  );
+  return plainTable(out, 'SERVICE,ENGINE,VERSION,SERVER,ROLE,NOTE', rows);
 }

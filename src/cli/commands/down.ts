@@ -1,39 +1,20 @@
-import { exitCodes, type RunCommand } from '../invocation.ts';
+import { setTimeout } from 'node:timers/promises';
+import { failure, type RunCommand } from '../invocation.ts';
 import { limits } from '../limits.ts';
-import { duration } from '../up/core/describe.ts';
+import { stoppedText } from '../up/core/describe.ts';
 import { findRunning } from '../up/driver/control-client.ts';
-import { isAlive, type RunRecord } from '../up/driver/run-file.ts';
-import { findWorkspace } from '../workspace.ts';
+import { isAlive } from '../up/driver/run-file.ts';
 import { notRunningText } from './not-running.ts';
 
-export const run: RunCommand = async ({ options, folder, out, err }) => {
-  const { dataFolder } = findWorkspace(options, folder);
+export const run: RunCommand = async ({ dataFolder, out }) => {
   const found = await findRunning(dataFolder);
-  if (found.kind === 'nothing' || found.kind === 'dead') {
-    // The requested state already holds.
-    out.line('Nothing runs here.');
-    return exitCodes.fine;
-  }
-  if (found.kind !== 'running') {
-    err.line(notRunningText(found, dataFolder));
-    return exitCodes.failed;
-  }
-  try {
-    const { stopped, tookMs } = await found.client.down();
-    await ended(found.client.record);
-    out.line(`Stopped ${stopped === 1 ? '1 process' : `${stopped} processes`} in ${duration(tookMs)}.`);
-  } catch {
-    // `up` exited before it could respond, or was signalled to stop at once.
-    await ended(found.client.record);
-    out.line('Stopped.');
-  }
-  return exitCodes.fine;
+  // The requested state already holds.
+  if (found.kind === 'nothing' || found.kind === 'dead') return out.line('Nothing runs here.');
+  if (found.kind !== 'running') throw failure(notRunningText(found, dataFolder));
+  // There is no response if `up` exits first, or was signalled to stop at once.
+  const done = await found.client.down().catch(() => undefined);
+  // `up` itself ends a moment after its last process.
+  const endMs = performance.now() + limits.killWaitMaxMs;
+  while (isAlive(found.client.record) && performance.now() < endMs) await setTimeout(limits.portPollMs);
+  out.line(done ? stoppedText(done) : 'Stopped.');
 };
-
-/** `up` itself ends a moment after its last process. */
-async function ended(record: RunRecord): Promise<void> {
-  const startedMs = performance.now();
-  while (isAlive(record) && performance.now() - startedMs < limits.killWaitMaxMs) {
-    await new Promise((resolve) => setTimeout(resolve, limits.portPollMs));
-  }
-}

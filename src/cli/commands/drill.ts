@@ -1,7 +1,7 @@
 import { dirname, relative, resolve, sep } from 'node:path';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import type { DrillEvent, DrillReport } from '../../operations/control/index.ts';
-import { type CommandContext, loadTopology, type Topology } from '../../operations/topology/index.ts';
+import type { CommandContext, Topology } from '../../operations/topology/index.ts';
 import { DockerCompose } from '../compose/docker.ts';
 import { clientsVariable } from '../drill/compose/wire.ts';
 import { limits } from '../drill/limits.ts';
@@ -10,13 +10,13 @@ import { writeReport } from '../drill/report.ts';
 import { type DrillEnd, runDrill } from '../drill/run.ts';
 import type { DrillControl, DrilledProcess } from '../drill/target.ts';
 import { verdictLines } from '../drill/verdict.ts';
-import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
-import { tableLines } from '../terminal/table.ts';
-import { findRunning } from '../up/driver/control-client.ts';
-import { onStopSignals } from '../up/driver/signals.ts';
-import { findWorkspace, noConfigText, shown } from '../workspace.ts';
+import { exitCodes, failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import { plainTable } from '../terminal/table.ts';
+import { interruptible } from '../up/driver/signals.ts';
+import { shown } from '../workspace.ts';
 import { commandContext } from './context.ts';
-import { notRunningText } from './not-running.ts';
+import { notRunningText, requireUp } from './not-running.ts';
+import { requireProject } from './project.ts';
 
 /** Where drills run: under `up`, or on a Compose stack. */
 interface Site {
@@ -27,21 +27,12 @@ interface Site {
 
 /** `holdfast drill`, `holdfast drill <name>|all [system]`, `holdfast drill stop`. */
 export const run: RunCommand = async (invocation) => {
-  const { args, options, folder, err } = invocation;
+  const { args, options, environment, dataFolder } = invocation;
   const [name, systemName] = args;
   if (name === 'stop') return stop(invocation);
-  const workspace = findWorkspace(options, folder);
-  if (workspace.configFile === undefined) {
-    err.line(noConfigText(workspace, options));
-    return exitCodes.failed;
-  }
-  const loaded = await loadTopology(workspace.configFile, { from: folder });
-  if (!loaded.ok) {
-    for (const line of loaded.lines) err.line(line);
-    return exitCodes.failed;
-  }
-  const topology = await withScenario(loaded.topology, invocation);
-  if (invocation.environment[clientsVariable]) {
+  const project = await requireProject(invocation);
+  const topology = await withScenario(project.topology, invocation);
+  if (environment[clientsVariable]) {
     await (await import('../drill/compose/serve-clients.ts')).serveClients(invocation, topology);
     return exitCodes.fine;
   }
@@ -49,38 +40,31 @@ export const run: RunCommand = async (invocation) => {
   try {
     const planned = choose(topology, name, systemName);
     const { context, found } = await commandContext(topology, invocation);
+    const runAt = (site: Site): Promise<number> =>
+      interruptible(environment, (interrupted) => runAll(invocation, context, site, interrupted));
     if (options.compose === true) {
       const { openStack } = await import('../drill/compose/stack.ts');
-      const home = dirname(workspace.configFile);
-      const compose = new DockerCompose(home, invocation.environment, { ignoresCtrlC: true });
+      const home = dirname(project.configFile);
+      const compose = new DockerCompose(home, environment, { ignoresCtrlC: true });
       const stack = await openStack(compose, topology, planned, scenarioInImage(invocation, home));
-      return await runAll(invocation, context, stack).finally(stack.close);
+      return await runAt(stack).finally(stack.close);
     }
-    if (found.kind !== 'running')
-      throw new HoldfastError('unavailable', notRunningText(found, workspace.dataFolder));
+    if (found.kind !== 'running') throw failure(notRunningText(found, dataFolder));
     const rows = found.list.processes;
-    return await runAll(invocation, context, {
-      client: found.client,
-      rows,
-      planned: running(planned, rows),
-    });
+    return await runAt({ client: found.client, rows, planned: running(planned, rows) });
   } catch (error) {
-    if (!(error instanceof HoldfastError)) throw error;
-    err.line(error.message);
-    return error.code === 'invalid_argument' ? exitCodes.usage : exitCodes.failed;
+    const isUsage = error instanceof HoldfastError && error.code === 'invalid_argument';
+    throw isUsage ? new UsageError(error.message) : error;
   }
 };
 
 /** Applies `--scenario`, which replaces the clients of every system. */
 async function withScenario(topology: Topology, { options, folder }: Invocation): Promise<Topology> {
   if (options.scenario === undefined) return topology;
-  const scenario = (await import('../../operations/scenario/index.ts')).scenarioAt(
-    resolve(folder, options.scenario),
-  );
-  return {
-    ...topology,
-    systems: topology.systems.map((system) => ({ ...system, scenario, drill: undefined })),
-  };
+  const { scenarioAt } = await import('../../operations/scenario/index.ts');
+  const scenario = scenarioAt(resolve(folder, options.scenario));
+  const systems = topology.systems.map((system) => ({ ...system, scenario, drill: undefined }));
+  return { ...topology, systems };
 }
 
 /** The image has the project's files at the same paths from its working folder. */
@@ -89,38 +73,24 @@ function scenarioInImage({ options, folder }: Invocation, home: string): string[
   return ['--scenario', relative(home, resolve(folder, options.scenario)).replaceAll(sep, '/')];
 }
 
-async function stop({ options, folder, out, err }: Invocation): Promise<number> {
-  if (options.compose === true) {
-    err.line('A drill on a Compose stack is stopped with Ctrl-C, in its own terminal.');
-    return exitCodes.usage;
-  }
-  const { dataFolder } = findWorkspace(options, folder);
-  const found = await findRunning(dataFolder);
-  if (found.kind !== 'running') {
-    err.line(notRunningText(found, dataFolder));
-    return exitCodes.failed;
-  }
-  const { stopped, healed } = await found.client.drills.stop();
-  if (stopped === null) {
-    out.line('No drill is running.');
-    return exitCodes.fine;
-  }
-  const text = `The drill ${stopped.drill} of ${stopped.system} is stopped`;
-  if (healed) out.line(`${text}, and all faults are removed.`);
-  else err.line(`${text}, but not all are ready again. See: npx holdfast ps`);
-  return healed ? exitCodes.fine : exitCodes.failed;
+async function stop({ options, dataFolder, out }: Invocation): Promise<number> {
+  if (options.compose === true)
+    throw new UsageError('A drill on a Compose stack is stopped with Ctrl-C, in its own terminal.');
+  const { client } = await requireUp(dataFolder);
+  const { stopped, healed } = await client.drills.stop();
+  const text = stopped && `The drill ${stopped.drill} of ${stopped.system} is stopped`;
+  if (!healed) throw failure(`${text}, but not all are ready again. See: npx holdfast ps`);
+  out.line(text ? `${text}, and all faults are removed.` : 'No drill is running.');
+  return exitCodes.fine;
 }
 
 function list({ out, options }: Invocation, topology: Topology): number {
   const all = planAll(topology).filter(({ drill }) => drill.isPortable || options.compose !== true);
   const command = `npx holdfast drill${options.compose === true ? ' --compose' : ''}`;
-  const rows = [...new Set(all.map(({ drill }) => drill.name))].map((name) => {
-    const same = all.filter(({ drill }) => drill.name === name);
-    const systems = same.map(({ system }) => system.name).join(', ');
-    return [{ text: name }, { text: systems }, { text: same[0]?.drill.summary ?? '' }];
+  const rows = [...Map.groupBy(all, ({ drill }) => drill.name)].map(([name, same]) => {
+    return [name, same.map(({ system }) => system.name).join(', '), same[0]?.drill.summary ?? ''];
   });
-  const columns = [{ title: 'drill' }, { title: 'systems' }, { title: 'what happens' }];
-  for (const line of tableLines(out, columns, rows)) out.line(line);
+  out.lines(plainTable(out, 'drill,systems,what happens', rows));
   out.line();
   out.line(`Start one with: ${command} <drill> [system]. All of them: ${command} all`);
   return exitCodes.fine;
@@ -130,15 +100,10 @@ async function runAll(
   invocation: Invocation,
   context: CommandContext,
   { client, rows, planned }: Site,
+  interrupted: AbortSignal,
 ): Promise<number> {
-  const { environment, out, err, options } = invocation;
+  const { out, err, options } = invocation;
   const cut = readCut(options.cut, planned, rows);
-  const interruption = new AbortController();
-  const forget = onStopSignals(
-    environment,
-    () => interruption.abort(),
-    () => process.exit(exitCodes.interrupted),
-  );
   const reports: DrillReport[] = [];
   try {
     for (const { drill, system } of planned) {
@@ -152,8 +117,8 @@ async function runAll(
         rows,
         stepMaxMs: limits.stepMaxMs + (options.compose === true ? limits.containerHealthyMaxMs : 0),
         cut,
-        interrupted: interruption.signal,
-        tell: (event) => show(invocation, drill.summary, event),
+        interrupted,
+        onEvent: (event) => show(invocation, drill.summary, event),
         keep: async (report) => {
           try {
             page = await writeReport(context.dataFolder, report);
@@ -170,12 +135,11 @@ async function runAll(
       }
       reports.push(end.report);
       if (options.json !== true) {
-        for (const line of verdictLines(out, end.report)) out.line(line);
+        out.lines(verdictLines(out, end.report));
         if (page !== undefined) out.line(`    Report: ${shown(page, invocation.folder)}`);
       }
     }
   } finally {
-    forget();
     // The summary is printed even if the next drill cannot start.
     if (options.json !== true && planned.length > 1 && reports.length > 0)
       summarise(invocation, planned, reports);

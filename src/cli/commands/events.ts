@@ -1,7 +1,8 @@
 import { type EventsStatus, eventsPath } from '../../application/events/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
-import { exitCodes, type RunCommand } from '../invocation.ts';
+import { exitCodes, failure, type RunCommand, UsageError } from '../invocation.ts';
 import type { Output } from '../terminal/output.ts';
+import { plural } from '../terminal/text.ts';
 import { listStatuses, reachServices, section } from './services.ts';
 
 const usage = 'Use: events ls [service...], retry|skip <service> <id|all>, or forget <service> <consumer>';
@@ -15,26 +16,20 @@ type Status = EventsStatus & { readonly service: string };
 
 /** `holdfast events ls|retry|skip|forget`. Any instance of a service can respond for all of them. */
 export const run: RunCommand = async (invocation) => {
-  const { args, out, err } = invocation;
+  const { args, out } = invocation;
   const [action = '', ...rest] = args;
   const [service = '', target = ''] = rest;
   const id = action === 'forget' || target === 'all' ? target : Number(/^\d{1,15}$/.exec(target)?.[0]);
-  if (action !== 'ls' && (!Object.hasOwn(pastTense, action) || rest.length !== 2 || Number.isNaN(id))) {
-    err.line(usage);
-    return exitCodes.usage;
-  }
-  const reached = await reachServices(invocation, action === 'ls' ? rest : [service]);
-  if (typeof reached === 'number') return reached;
-  const { services, request } = reached;
+  if (action !== 'ls' && (!Object.hasOwn(pastTense, action) || rest.length !== 2 || Number.isNaN(id)))
+    throw new UsageError(usage);
+  const { services, request } = await reachServices(invocation, action === 'ls' ? rest : [service]);
   if (action === 'ls') return listStatuses(rest.length > 0 ? rest : services, request, listing, invocation);
   try {
     const { count } = await request<{ count: number }>(service, `${eventsPath}/${action}`, { id });
-    const what = action === 'forget' ? target : `${count} dead letter${count === 1 ? '' : 's'}`;
-    out.line(`${pastTense[action]} ${what}.`);
+    out.line(`${pastTense[action]} ${action === 'forget' ? target : plural(count, 'dead letter')}.`);
     return exitCodes.fine;
   } catch (error) {
-    err.line(describeError(error));
-    return exitCodes.failed;
+    throw failure(describeError(error));
   }
 };
 
@@ -47,36 +42,26 @@ const listing = {
 
 function linesOf(statuses: readonly Status[], out: Output): string[] {
   const feeds = statuses.flatMap(({ service, log }) => {
-    const readers =
-      log?.subscribers.map(({ consumer, lag, lagMs }) => [consumer, lag, `${lagMs} ms`]) ?? [];
     if (log === undefined) return [];
-    return (readers.length > 0 ? readers : [['-', '-', '-']]).map((row) => [
-      service,
-      log.head,
-      log.retained,
-      ...row,
-    ]);
+    const producer = [service, log.head, log.retained];
+    if (log.subscribers.length === 0) return [[...producer, '-', '-', '-']];
+    return log.subscribers.map(({ consumer, lag, lagMs }) => [...producer, consumer, lag, `${lagMs} ms`]);
   });
   const consumers = statuses.flatMap(({ service, consumers }) =>
     consumers.map((each) => ({ service, ...each })),
   );
-  const counts = consumers.map((each) => [
-    `${each.service}/${each.name}`,
-    each.source,
-    each.retrying,
-    each.waiting,
-    each.dead,
-    each.lost ?? 0,
-  ]);
-  const dead = consumers.flatMap(({ service, name: consumer, deadLetters }) =>
-    deadLetters.map(({ id, name, key, attempts, error }) => [
+  const counts = consumers.map(({ service, name, source, retrying, waiting, dead, lost }) => {
+    return [`${service}/${name}`, source, retrying, waiting, dead, lost ?? 0];
+  });
+  const dead = consumers.flatMap(({ service, name, deadLetters }) =>
+    deadLetters.map((event) => [
       service,
-      id,
-      consumer,
+      event.id,
       name,
-      key,
-      attempts,
-      error,
+      event.name,
+      event.key,
+      event.attempts,
+      event.error,
     ]),
   );
   return [

@@ -1,62 +1,50 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { decodeTextFile, describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { type GatewayConfig, gatewayJsonSchema, loadTopology } from '../../operations/topology/index.ts';
+import { type GatewayConfig, gatewayJsonSchema } from '../../operations/topology/index.ts';
 import {
   explainRoute,
   fileVariable,
   gatewayDefaults,
   gatewayRules,
   parseGatewayConfig,
-  problemLine,
 } from '../../servers/gateway/config/index.ts';
-import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
+import { type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import { plural } from '../terminal/text.ts';
 import { upstreamLines } from '../terminal/upstream-table.ts';
 import { findRunning } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
-import { findWorkspace, noConfigText } from '../workspace.ts';
 import { explainUpstreams } from './explained.ts';
+import { requireProject } from './project.ts';
 
 /** `holdfast gateway validate [file]`, `explain <url>` and `schema`. */
 export const run: RunCommand = async (invocation) => {
-  const { args, err, out } = invocation;
-  const [what, subject, ...rest] = args;
-  if (what === 'schema' && subject === undefined) {
-    out.exact(JSON.stringify(gatewayJsonSchema(), undefined, 2));
-    return exitCodes.fine;
-  }
+  const [what, subject, ...rest] = invocation.args;
+  if (what === 'schema' && subject === undefined) return invocation.out.json(gatewayJsonSchema());
   if (what === 'validate' && rest.length === 0) return validate(subject, invocation);
-  if (what === 'explain' && subject !== undefined && rest.length === 0) {
-    return explain(subject, invocation);
-  }
-  err.line('Name a subcommand: validate [file], explain <url> or schema. See: npx holdfast gateway --help');
-  return exitCodes.usage;
+  if (what === 'explain' && subject !== undefined && rest.length === 0) return explain(subject, invocation);
+  const usage = 'Name a subcommand: validate [file], explain <url> or schema.';
+  throw new UsageError(`${usage} See: npx holdfast gateway --help`);
 };
 
-async function validate(file: string | undefined, invocation: Invocation): Promise<number> {
+async function validate(file: string | undefined, invocation: Invocation): Promise<void> {
   const { config, from } = await configOf(file, invocation);
-  const services = new Set(config.routes.map(({ service }) => service)).size;
-  const count = (number: number, what: string) => `${number} ${what}${number === 1 ? '' : 's'}`;
-  invocation.out.line(
-    `${from} is right: ${count(config.routes.length, 'route')} to ${count(services, 'service')}.`,
-  );
-  return exitCodes.fine;
+  const services = plural(new Set(config.routes.map(({ service }) => service)).size, 'service');
+  invocation.out.line(`${from} is right: ${plural(config.routes.length, 'route')} to ${services}.`);
 }
 
-async function explain(url: string, invocation: Invocation): Promise<number> {
+async function explain(url: string, invocation: Invocation): Promise<void> {
   const { options, environment, out } = invocation;
   const { config, variables } = await configOf(options.file, invocation);
   const rules = gatewayRules(config, gatewayDefaults({ ...environment, ...variables }));
   const { route, lines } = explainRoute(rules, (options.method ?? 'GET').toUpperCase(), url);
-  for (const line of lines) out.line(line);
+  out.lines(lines);
   if (route !== undefined) await showInstances(route.service, invocation);
-  return exitCodes.fine;
 }
 
 /** Prints the running gateway's view of the service's instances. */
 async function showInstances(service: string, invocation: Invocation): Promise<void> {
-  const { options, folder, out, err } = invocation;
-  const { dataFolder } = findWorkspace(options, folder);
+  const { dataFolder, out, err } = invocation;
   const found = await findRunning(dataFolder);
   const gateway = found.kind === 'running' && found.list.processes.find((row) => row.service === 'gateway');
   if (!gateway || gateway.pid === null) {
@@ -64,9 +52,8 @@ async function showInstances(service: string, invocation: Invocation): Promise<v
     return;
   }
   const response = await explainUpstreams(gateway, service, readClusterKey(dataFolder), invocation);
-  for (const upstream of response?.upstreams ?? []) {
-    for (const line of upstreamLines(out, gateway.instance, upstream)) out.line(line);
-  }
+  for (const upstream of response?.upstreams ?? [])
+    out.lines(upstreamLines(out, gateway.instance, upstream));
 }
 
 interface FoundConfig {
@@ -78,18 +65,14 @@ interface FoundConfig {
 }
 
 /** Loads the config from the given file, else the topology's gateway file, else the topology's routes. */
-async function configOf(file: string | undefined, { options, folder }: Invocation): Promise<FoundConfig> {
+async function configOf(file: string | undefined, invocation: Invocation): Promise<FoundConfig> {
   if (file !== undefined)
-    return { config: readConfig(resolve(folder, file), file), from: file, variables: {} };
-  const workspace = findWorkspace(options, folder);
-  const { configFile } = workspace;
-  if (configFile === undefined) throw new HoldfastError('not_found', noConfigText(workspace, options));
-  const loaded = await loadTopology(configFile, { from: folder });
-  if (!loaded.ok) throw new HoldfastError('invalid_argument', loaded.lines.join('\n'));
-  const { processes, gateway } = loaded.topology;
+    return { config: readConfig(resolve(invocation.folder, file), file), from: file, variables: {} };
+  const { topology, configFile } = await requireProject(invocation);
+  const { processes, gateway } = topology;
   const variables = processes.find(({ role }) => role === 'gateway')?.env ?? {};
   const own = variables[fileVariable];
-  if (own === undefined) return { config: gateway, from: workspace.config, variables };
+  if (own === undefined) return { config: gateway, from: invocation.config, variables };
   return { config: readConfig(resolve(configFile, '..', own), own), from: own, variables };
 }
 
@@ -100,8 +83,5 @@ function readConfig(file: string, shown: string): GatewayConfig {
   } catch (error) {
     throw new HoldfastError('not_found', `${shown} cannot be read: ${describeError(error)}`);
   }
-  const parsed = parseGatewayConfig(text);
-  if (parsed.ok) return parsed.config;
-  const lines = parsed.problems.map((problem) => problemLine(shown, problem));
-  throw new HoldfastError('invalid_argument', lines.join('\n'));
+  return parseGatewayConfig(text, shown);
 }

@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { describeError } from '../../foundation/std/index.ts';
-import { didYouMean } from '../../operations/topology/index.ts';
 import { type Manifest, manifestFor } from '../init/manifest.ts';
 import { exampleNames, type Files, projectFiles } from '../init/project.ts';
 import { addOwnSource } from '../init/source.ts';
-import { exitCodes, type RunCommand } from '../invocation.ts';
+import { exitCodes, failure, type RunCommand, UsageError } from '../invocation.ts';
+import { suggestion } from '../terminal/text.ts';
 import { configNames } from '../workspace.ts';
 
 /** Existing files with these names are kept. Any other existing file stops `init`. */
@@ -13,11 +13,8 @@ const keepable = ['package.json', 'tsconfig.json', '.gitignore', 'Dockerfile', '
 
 export const run: RunCommand = async ({ args: [name = '.'], options: { example }, folder, out, err }) => {
   const examples = exampleNames();
-  if (example !== undefined && !examples.includes(example)) {
-    const hint = didYouMean(example, examples) || ` There are: ${examples.join(', ')}.`;
-    err.line(`There is no example ${example}.${hint}`);
-    return exitCodes.usage;
-  }
+  if (example !== undefined && !examples.includes(example))
+    throw new UsageError(`There is no example ${example}.${suggestion(example, examples)}`);
   const target = resolve(folder, name);
   const exists = (file: string): boolean => existsSync(join(target, file));
   try {
@@ -44,8 +41,7 @@ export const run: RunCommand = async ({ args: [name = '.'], options: { example }
     if (kept.includes('.gitignore')) out.line('Add .holdfast/ and .env to .gitignore: they hold secrets.');
     return exitCodes.fine;
   } catch (error) {
-    err.line(`The project cannot be written to ${target}: ${describeError(error)}`);
-    return exitCodes.failed;
+    throw failure(`The project cannot be written to ${target}: ${describeError(error)}`);
   }
 };
 

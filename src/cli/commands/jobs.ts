@@ -1,8 +1,17 @@
 import { type JobDetails, type JobsStatus, jobsPath } from '../../application/jobs/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
-import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
+import { exitCodes, failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
 import type { Output } from '../terminal/output.ts';
-import { listStatuses, printable, type Request, reachServices, section, timeOf } from './services.ts';
+import { plural } from '../terminal/text.ts';
+import {
+  listStatuses,
+  printable,
+  type Request,
+  reachServices,
+  section,
+  table,
+  timeOf,
+} from './services.ts';
 
 const usage =
   'Use: jobs ls [service [name]], show <service> <id>, retry|cancel <service> <id|all> [name], ' +
@@ -15,25 +24,19 @@ const arities = new Map(
 
 /** `holdfast jobs ls|show|retry|cancel|run` */
 export const run: RunCommand = async (invocation) => {
-  const { args, out, err, options } = invocation;
+  const { args, out, options } = invocation;
   const [action = '', ...rest] = args;
   const [least = 1, most = 0] = arities.get(action) ?? [];
-  if (rest.length < least || rest.length > most) {
-    err.line(usage);
-    return exitCodes.usage;
-  }
-  const reached = await reachServices(invocation, rest.slice(0, 1));
-  if (typeof reached === 'number') return reached;
-  const { services, request } = reached;
+  if (rest.length < least || rest.length > most) throw new UsageError(usage);
+  const { services, request } = await reachServices(invocation, rest.slice(0, 1));
   if (rest.length < 2) return listStatuses(rest.length > 0 ? rest : services, request, listing, invocation);
   try {
     const [result, lines] = await act(request, invocation);
-    if (options.json === true) out.exact(JSON.stringify(result, undefined, 2));
-    else for (const line of lines) out.line(line);
+    if (options.json === true) out.json(result);
+    else out.lines(lines);
     return exitCodes.fine;
   } catch (error) {
-    err.line(describeError(error));
-    return exitCodes.failed;
+    throw failure(describeError(error));
   }
 };
 
@@ -44,16 +47,11 @@ async function act(request: Request, { args, out }: Invocation): Promise<[unknow
     request<Response>(service, `${jobsPath}/${path}`, body);
   if (action === 'ls') {
     const jobs = await post<JobDetails[]>('list', { name: target });
-    const rows = jobs.map((job) => [
-      job.id,
-      job.state,
-      timeOf(job.dueAtMs),
-      job.key ?? '-',
-      job.attempts,
-      job.error ?? '-',
-    ]);
-    const lines = section(out, 'ID,STATE,DUE,KEY,FAILURES,LAST ERROR', rows).slice(1);
-    return [jobs, jobs.length > 0 ? lines : [`There are no jobs of ${target}.`]];
+    if (jobs.length === 0) return [jobs, [`There are no jobs of ${target}.`]];
+    const rows = jobs.map(({ id, state, dueAtMs, key, attempts, error }) => {
+      return [id, state, timeOf(dueAtMs), key ?? '-', attempts, error ?? '-'];
+    });
+    return [jobs, table(out, 'ID,STATE,DUE,KEY,FAILURES,LAST ERROR', rows)];
   }
   if (action === 'show') {
     const job = await post<JobDetails>('show', { id: target });
@@ -74,12 +72,7 @@ async function act(request: Request, { args, out }: Invocation): Promise<[unknow
     return [result, [`Enqueued ${target} as ${result.id}.`]];
   }
   const result = await post<{ count: number }>(String(action), { id: target, name: detail });
-  return [
-    result,
-    [
-      `${action === 'retry' ? 'Retrying' : 'Cancelled'} ${result.count} job${result.count === 1 ? '' : 's'}.`,
-    ],
-  ];
+  return [result, [`${action === 'retry' ? 'Retrying' : 'Cancelled'} ${plural(result.count, 'job')}.`]];
 }
 
 function payloadIn(text: string | undefined): unknown {

@@ -1,51 +1,35 @@
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import type { LoadContext, SystemLoad, Topology } from '../../operations/topology/index.ts';
-import { exitCodes, type Invocation } from '../invocation.ts';
+import { failure, type Invocation, UsageError } from '../invocation.ts';
 import type { Found } from '../up/driver/control-client.ts';
-import { onStopSignals } from '../up/driver/signals.ts';
+import { interruptible } from '../up/driver/signals.ts';
 import { commandContext } from './context.ts';
 import { notRunningText } from './not-running.ts';
-
-export interface LoadInvocation extends Invocation {
-  /** The values of the load generator's own options. */
-  readonly given: LoadContext['options'];
-}
 
 /** `holdfast load <system>`: runs the system's load generator until it finishes or is interrupted. */
 export async function runLoad(
   system: string,
   load: SystemLoad,
+  options: LoadContext['options'],
   topology: Topology,
-  invocation: LoadInvocation,
+  invocation: Invocation,
 ): Promise<number> {
-  const { err, environment, given } = invocation;
   const { context, found, progress } = await commandContext(topology, invocation);
-  const interruption = new AbortController();
-  const forget = onStopSignals(
-    environment,
-    () => interruption.abort(),
-    () => process.exit(exitCodes.interrupted),
-  );
+  const kill = (instance: string): Promise<void> => killInstance(found, instance, context.dataFolder);
   try {
-    return await load.run({
-      ...context,
-      options: given,
-      interrupted: interruption.signal,
-      kill: (instance) => kill(found, instance, context.dataFolder),
-    });
+    return await interruptible(invocation.environment, async (interrupted) =>
+      load.run({ ...context, options, interrupted, kill }),
+    );
   } catch (error) {
-    progress.end();
-    const isWrong = error instanceof HoldfastError && error.code === 'invalid_argument';
-    const help = isWrong ? ` See: npx holdfast load ${system} --help` : '';
-    err.line(`${describeError(error)}${help}`);
-    return isWrong ? exitCodes.usage : exitCodes.failed;
+    if (error instanceof HoldfastError && error.code === 'invalid_argument')
+      throw new UsageError(`${describeError(error)} See: npx holdfast load ${system} --help`);
+    throw failure(describeError(error));
   } finally {
     progress.end();
-    forget();
   }
 }
 
-async function kill(found: Found, instance: string, dataFolder: string): Promise<void> {
+async function killInstance(found: Found, instance: string, dataFolder: string): Promise<void> {
   if (found.kind !== 'running') throw new HoldfastError('unavailable', notRunningText(found, dataFolder));
   const { results } = await found.client.act({ action: 'kill', names: [instance] });
   const failed = results.find(({ ok }) => !ok);

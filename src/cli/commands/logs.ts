@@ -1,24 +1,21 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { clusterTls, secureConnectionsTo } from '../../foundation/tls/index.ts';
 import { didYouMean } from '../../operations/topology/index.ts';
-import { exitCodes, type RunCommand } from '../invocation.ts';
+import { failure, type RunCommand, UsageError } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import type { Output } from '../terminal/output.ts';
 import { prefixesOf } from '../up/driver/log.ts';
 import { ownName } from '../up/driver/own-logs.ts';
-import { findWorkspace } from '../workspace.ts';
 import { inOrder, type LogLine, LogReader } from './log-reader.ts';
 
 export const run: RunCommand = async (invocation) => {
-  const { args, options, folder, environment, out, err } = invocation;
-  const { dataFolder } = findWorkspace(options, folder);
+  const { args, options, dataFolder, environment, out } = invocation;
   const logs = join(dataFolder, 'logs');
   const count = Number(options.lines ?? limits.logLinesDefault);
-  if (!Number.isInteger(count) || count < 0) {
-    err.line(`--lines must be a whole number, not "${options.lines}".`);
-    return exitCodes.usage;
-  }
+  if (!Number.isInteger(count) || count < 0)
+    throw new UsageError(`--lines must be a whole number, not "${options.lines}".`);
   const collector = environment.HOLDFAST_COLLECTOR;
   if (collector) {
     if (clusterTls()) secureConnectionsTo(() => true);
@@ -26,16 +23,13 @@ export const run: RunCommand = async (invocation) => {
     return showCollectorLogs({ collector, count, show: printer(out, []) }, invocation);
   }
   const known = namesIn(logs);
-  if (known.length === 0 && options.follow !== true) {
-    err.line('There are no logs here yet. Start something with: npx holdfast up');
-    return exitCodes.failed;
-  }
-  const strange = args.find((name) => known.length > 0 && !known.some((each) => means(name, each)));
-  if (strange !== undefined) {
+  if (known.length === 0 && options.follow !== true)
+    throw failure('There are no logs here yet. Start something with: npx holdfast up');
+  const missing = args.find((name) => known.length > 0 && !known.some((each) => means(name, each)));
+  if (missing !== undefined) {
     const services = known.map((name) => name.replace(/-\d+$/, ''));
-    const guess = didYouMean(strange, [...known, ...services]) || ` There are: ${known.join(', ')}.`;
-    err.line(`There is no log of ${strange}.${guess}`);
-    return exitCodes.usage;
+    const guess = didYouMean(missing, [...known, ...services]) || ` There are: ${known.join(', ')}.`;
+    throw new UsageError(`There is no log of ${missing}.${guess}`);
   }
   const chosen = (name: string): boolean => args.length === 0 || args.some((arg) => means(arg, name));
   const readers = new Map<string, LogReader>();
@@ -49,14 +43,13 @@ export const run: RunCommand = async (invocation) => {
   show(count === 0 ? [] : inOrder(recent).slice(-count));
   while (options.follow === true && out.open) {
     await out.flushed();
-    await new Promise((resolve) => setTimeout(resolve, limits.logPollMs));
+    await setTimeout(limits.logPollMs);
     for (const name of namesIn(logs)) {
       if (chosen(name) && !readers.has(name))
         readers.set(name, new LogReader(name, join(logs, `${name}.log`)));
     }
     show(inOrder([...readers.values()].flatMap((reader) => reader.next())));
   }
-  return exitCodes.fine;
 };
 
 function namesIn(logs: string): string[] {
@@ -76,11 +69,7 @@ function means(name: string, instance: string): boolean {
 }
 
 function printer(out: Output, names: readonly string[]): (lines: readonly LogLine[]) => void {
-  const others = (found: readonly string[]): string[] => [
-    ownName,
-    ...found.filter((name) => name !== ownName),
-  ];
-  let prefixes = prefixesOf(out, others(names));
+  let prefixes = prefixesOf(out, [...new Set([ownName, ...names])]);
   return (lines) => {
     const unknown = lines.map(({ name }) => name).filter((name) => !prefixes.has(name));
     if (unknown.length > 0) prefixes = prefixesOf(out, [...new Set([...prefixes.keys(), ...unknown])]);

@@ -1,6 +1,14 @@
 import { describeError } from '../../foundation/std/index.ts';
-import type { Found } from '../up/driver/control-client.ts';
+import { failure } from '../invocation.ts';
+import { type Found, findRunning } from '../up/driver/control-client.ts';
 import { runFileOf } from '../up/driver/run-file.ts';
+
+/** Finds the running `up`. Throws if there is none that responds. */
+export async function requireUp(dataFolder: string): Promise<Extract<Found, { kind: 'running' }>> {
+  const found = await findRunning(dataFolder);
+  if (found.kind !== 'running') throw failure(notRunningText(found, dataFolder));
+  return found;
+}
 
 /** Explains why no `up` can be reached, and the remedy. */
 export function notRunningText(found: Exclude<Found, { kind: 'running' }>, dataFolder: string): string {
@@ -27,7 +35,5 @@ export function notRunningText(found: Exclude<Found, { kind: 'running' }>, dataF
         `${runFileOf(dataFolder)} cannot be read (${describeError(found.error)}), and no running ` +
         'holdfast up has mended it. Start one with: npx holdfast up'
       );
-    default:
-      return found satisfies never;
   }
 }

@@ -1,6 +1,7 @@
+import { HoldfastError } from '../../foundation/std/index.ts';
 import { loadTopology, type Topology } from '../../operations/topology/index.ts';
-import type { Invocation } from '../invocation.ts';
-import { findWorkspace, noConfigText } from '../workspace.ts';
+import { failure, type Invocation } from '../invocation.ts';
+import { noConfigText } from '../workspace.ts';
 
 export interface Project {
   readonly topology: Topology;
@@ -8,19 +9,19 @@ export interface Project {
   readonly dataFolder: string;
 }
 
-/** Loads the config. Prints what is wrong and resolves to undefined if it cannot be used. */
-export async function loadProject(
-  { options, folder, err }: Invocation,
+/** Loads the config with these systems, or with all. Throws `not_found` for an unknown system. */
+export async function requireProject(
+  invocation: Invocation,
   systems?: readonly string[],
-): Promise<Project | undefined> {
-  const workspace = findWorkspace(options, folder);
-  const { configFile, dataFolder } = workspace;
-  if (configFile === undefined) {
-    err.line(noConfigText(workspace, options));
-    return undefined;
-  }
+): Promise<Project> {
+  const { configFile, dataFolder, options, folder } = invocation;
+  if (configFile === undefined) throw failure(noConfigText(invocation, options));
   const loaded = await loadTopology(configFile, { systems, from: folder });
   if (loaded.ok) return { topology: loaded.topology, configFile, dataFolder };
-  for (const line of loaded.lines) err.line(line);
-  return undefined;
+  throw new HoldfastError(loaded.asked ? 'not_found' : 'failed_precondition', loaded.lines.join('\n'));
+}
+
+/** Prints what is wrong, and resolves to undefined, if the config cannot be used. */
+export function loadProject(invocation: Invocation): Promise<Project | undefined> {
+  return requireProject(invocation).catch((error: Error) => void invocation.err.line(error.message));
 }

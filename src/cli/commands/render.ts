@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { basename, dirname, join, resolve } from 'node:path';
-import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { describeError } from '../../foundation/std/index.ts';
 import {
   type Ingress,
   planDeployment,
@@ -11,12 +11,12 @@ import {
 } from '../../operations/deploy/index.ts';
 import { fillPlaceholders } from '../../operations/topology/index.ts';
 import { packageFolder } from '../init/project.ts';
-import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
+import { failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
 import { imageWarnings } from '../run/image.ts';
 import { loopback } from '../up/options.ts';
 import { shown } from '../workspace.ts';
-import { askDatabase } from './db.ts';
-import { loadProject, type Project } from './project.ts';
+import { queryDatabase, withValidPorts } from './db.ts';
+import { type Project, requireProject } from './project.ts';
 
 const label = '[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?';
 const dnsName = `${label}(\\.${label})*`;
@@ -51,12 +51,8 @@ export const run: RunCommand = async (invocation) => {
   const { args, options, folder, out, err } = invocation;
   const [target, ...systems] = args;
   const problem = usageProblem(invocation);
-  if (problem !== undefined) {
-    err.line(problem);
-    return exitCodes.usage;
-  }
-  const project = await loadProject(invocation, systems);
-  if (project === undefined) return exitCodes.failed;
+  if (problem !== undefined) throw new UsageError(problem);
+  const project = await requireProject(invocation, systems);
   const home = dirname(project.configFile);
   try {
     const manifest = readManifest(home);
@@ -70,8 +66,7 @@ export const run: RunCommand = async (invocation) => {
     write(place, manifests?.files ?? new Map([['compose.yaml', renderCompose(deployment, image)]]));
     const added = addMissing(home, target === 'compose');
     if (added.length > 0) out.line(`Added ${added.join(', ')}.`);
-    for (const warning of imageWarnings(home, project.topology, manifest.dependencies?.holdfast))
-      err.line(warning);
+    err.lines(imageWarnings(home, project.topology, manifest.dependencies?.holdfast));
     if (manifests === undefined) out.line('Wrote compose.yaml. Start it with: docker compose up --build');
     else {
       out.line(`Wrote ${manifests.files.size} files for the image ${image}.`);
@@ -82,10 +77,8 @@ export const run: RunCommand = async (invocation) => {
       if (tlsSecrets.length > 0) out.line(`They need certificates in: ${tlsSecrets.join(', ')}.`);
       out.exact(`Apply them with: kubectl apply -k ${shown(place, folder) || '.'}`);
     }
-    return exitCodes.fine;
   } catch (error) {
-    for (const line of describeError(error).split('\n')) err.line(line);
-    return exitCodes.failed;
+    throw failure(describeError(error));
   }
 };
 
@@ -128,24 +121,16 @@ function ingressOf({ ingress, route = '', host, proxies }: Invocation['options']
 }
 
 /** Only a service's own code knows whether it has a database, so each candidate service is queried. */
-async function onSqlite({ topology, configFile, dataFolder }: Project, invocation: Invocation) {
+async function onSqlite(project: Project, { environment, err }: Invocation): Promise<string[]> {
+  const { topology, dataFolder } = project;
   const doubtful = unknownStorage(topology).map(({ instance }) => instance);
-  const placed = topology.processes.map((spec, index) => ({ ...spec, port: spec.port || index + 1 }));
   const services: string[] = [];
-  for (const spec of fillPlaceholders(placed, { host: loopback, dataFolder })) {
+  for (const spec of fillPlaceholders(withValidPorts(topology.processes), { host: loopback, dataFolder })) {
     if (!doubtful.includes(spec.instance)) continue;
-    const report = await askDatabase(
-      spec,
-      'declared',
-      { ...invocation, folder: dirname(configFile) },
-      dataFolder,
-    );
+    const report = await queryDatabase(spec, 'declared', project, environment);
     if (report.kind === 'declared') services.push(spec.service);
-    if (report.kind === 'failed') {
-      invocation.err.line(
-        `Cannot determine whether ${spec.service} uses SQLite, so check that: ${report.error}`,
-      );
-    }
+    if (report.kind === 'failed')
+      err.line(`Cannot determine whether ${spec.service} uses SQLite, so check that: ${report.error}`);
   }
   return services;
 }
@@ -153,12 +138,8 @@ async function onSqlite({ topology, configFile, dataFolder }: Project, invocatio
 /** Writes nothing if that would replace a file that was written by hand. */
 function write(place: string, files: ReadonlyMap<string, string>): void {
   for (const file of [...files.keys()].map((name) => join(place, name))) {
-    if (!existsSync(file) || readFileSync(file, 'utf8').startsWith('# Written by `holdfast render'))
-      continue;
-    throw new HoldfastError(
-      'failed_precondition',
-      `${file} was not written by holdfast: move it away first.`,
-    );
+    if (existsSync(file) && !readFileSync(file, 'utf8').startsWith('# Written by `holdfast render'))
+      throw failure(`${file} was not written by holdfast: move it away first.`);
   }
   mkdirSync(place, { recursive: true });
   for (const [name, text] of files) writeFileSync(join(place, name), text);

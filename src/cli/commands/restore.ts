@@ -2,27 +2,24 @@ import { statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { describeError } from '../../foundation/std/index.ts';
 import { type Manifest, readArchive, verifyArchive } from '../backup/archive.ts';
 import { openSite } from '../backup/open-site.ts';
 import type { Site } from '../backup/site.ts';
-import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
-import { actCommand } from './act.ts';
+import { exitCodes, failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import { act } from './act.ts';
 
 /** `holdfast restore <file>` restores a backup. With names, which have no dot or slash, it undoes `eject`. */
 export const run: RunCommand = async (invocation) => {
   const { args, options, folder, out, err } = invocation;
   const isBackup = options.compose || options.yes || options.name || args.some((arg) => /[./\\]/.test(arg));
-  if (!isBackup) return actCommand('restore')(invocation);
+  if (!isBackup) return act('restore', invocation);
   const [name = ''] = args;
-  if (args.length > 1) {
-    err.line(`Restore one archive, not ${args.length}.`);
-    return exitCodes.usage;
-  }
+  if (args.length > 1) throw new UsageError(`Restore one archive, not ${args.length}.`);
   let isReplacing = false;
   try {
     const file = resolve(folder, name);
-    if (!statSync(file, { throwIfNoEntry: false })?.isFile()) throw refusal(`There is no file ${name}.`);
+    if (!statSync(file, { throwIfNoEntry: false })?.isFile()) throw failure(`There is no file ${name}.`);
     const site = await openSite(invocation);
     if (site === undefined) return exitCodes.failed;
     const archive = await open(file);
@@ -43,26 +40,24 @@ export const run: RunCommand = async (invocation) => {
   }
 };
 
-const refusal = (text: string): HoldfastError => new HoldfastError('failed_precondition', text);
-
 function checkFit(name: string, manifest: Manifest, site: Site, accepted: string | undefined): void {
   const { kind, project, services } = manifest;
   if (kind !== site.kind) {
     const advice = kind === 'up' ? 'holdfast up: leave out --compose' : 'a Compose stack: add --compose';
-    throw refusal(`${name} is a backup of ${advice}.`);
+    throw failure(`${name} is a backup of ${advice}.`);
   }
   if (project !== null && project !== (accepted ?? site.project)) {
-    throw refusal(`${name} is a backup of another project. If that is intended, add --name ${project}`);
+    throw failure(`${name} is a backup of another project. If that is intended, add --name ${project}`);
   }
   if (!services.some((service) => site.services.includes(service))) {
-    throw refusal(`${name} is a backup of ${services.join(', ')}, and this project has none of them.`);
+    throw failure(`${name} is a backup of ${services.join(', ')}, and this project has none of them.`);
   }
 }
 
 async function confirm(warning: string, { options, out }: Invocation): Promise<void> {
   if (options.yes) return;
-  if (!process.stdin.isTTY) throw refusal(`${warning} Add --yes to confirm that.`);
+  if (!process.stdin.isTTY) throw failure(`${warning} Add --yes to confirm that.`);
   out.write(`${warning}\nType yes to continue: `);
   const { value } = await createInterface({ input: process.stdin })[Symbol.asyncIterator]().next();
-  if (value?.trim() !== 'yes') throw refusal('The restore was not confirmed.');
+  if (value?.trim() !== 'yes') throw failure('The restore was not confirmed.');
 }

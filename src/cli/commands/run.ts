@@ -3,39 +3,31 @@ import { once } from 'node:events';
 import { flushCompileCache } from 'node:module';
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
-import { HoldfastError } from '../../foundation/std/index.ts';
-import { didYouMean, type ProcessSpec } from '../../operations/topology/index.ts';
-import { exitCodes, type RunCommand } from '../invocation.ts';
+import type { ProcessSpec } from '../../operations/topology/index.ts';
+import { exitCodes, type RunCommand, UsageError } from '../invocation.ts';
 import { deployedEnvironment } from '../run/environment.ts';
+import { suggestion } from '../terminal/text.ts';
 import { nodeArguments } from '../up/driver/launch.ts';
-import { loadProject } from './project.ts';
+import { requireProject } from './project.ts';
 
 /** `holdfast run <service>`: one process of the topology in the foreground, as a container runs it. */
 export const run: RunCommand = async (invocation) => {
-  const { args, options, environment, err } = invocation;
-  const project = await loadProject(invocation, environment.HOLDFAST_SYSTEMS?.split(',').filter(Boolean));
-  if (project === undefined) return exitCodes.failed;
-  const { topology, configFile } = project;
+  const { args, options, environment } = invocation;
+  const systems = environment.HOLDFAST_SYSTEMS?.split(',').filter(Boolean);
+  const { topology, configFile } = await requireProject(invocation, systems);
+  if (options.warm === true) {
+    await (await import('../run/warm.ts')).warmCompileCache(topology, dirname(configFile));
+    return exitCodes.fine;
+  }
   const [name = ''] = args;
   const spec = topology.processes.find(({ service, instance }) => name === service || name === instance);
-  try {
-    if (options.warm === true) {
-      await (await import('../run/warm.ts')).warmCompileCache(topology, dirname(configFile));
-      return exitCodes.fine;
-    }
-    if (spec === undefined) {
-      const services = [...new Set(topology.processes.map(({ service }) => service))];
-      const hint = didYouMean(name, services) || ` There are: ${services.join(', ')}.`;
-      err.line((name === '' ? 'Name the service to run.' : `There is no service ${name}.`) + hint);
-      return exitCodes.usage;
-    }
-    process.chdir(dirname(configFile));
-    return await become(spec, deployedEnvironment(spec, topology, environment, name === spec.instance));
-  } catch (error) {
-    if (!(error instanceof HoldfastError)) throw error;
-    err.line(error.message);
-    return exitCodes.failed;
+  if (spec === undefined) {
+    const services = topology.processes.map(({ service }) => service);
+    const problem = name === '' ? 'Name the service to run.' : `There is no service ${name}.`;
+    throw new UsageError(problem + suggestion(name, services));
   }
+  process.chdir(dirname(configFile));
+  return become(spec, deployedEnvironment(spec, topology, environment, name === spec.instance));
 };
 
 async function become(spec: ProcessSpec, env: NodeJS.ProcessEnv): Promise<number> {

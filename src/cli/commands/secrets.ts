@@ -5,7 +5,7 @@ import { setTimeout } from 'node:timers/promises';
 import { keyReloadMs, readKeyFile } from '../../foundation/cluster-key/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
 import { openAuthority, provideIdentity } from '../certificates.ts';
-import { exitCodes, type RunCommand } from '../invocation.ts';
+import { failure, type RunCommand, UsageError } from '../invocation.ts';
 import { replaceFile } from '../replace-file.ts';
 import { restoreMarkerOf } from '../up/driver/data-folder.ts';
 
@@ -19,29 +19,23 @@ const newSecret = (): string => randomBytes(32).toString('hex');
  * `holdfast secrets [rotate]`. `DATA_DIR` keeps every secret. Each line of `HOLDFAST_SHARES` names a folder,
  * and a secret that it gets; `identity:orders` stands for that service's certificate.
  */
-export const run: RunCommand = async ({ args: [action], environment, out, err }) => {
+export const run: RunCommand = async ({ args: [action], environment, out }) => {
   const { DATA_DIR: home, HOLDFAST_SHARES: shares } = environment;
   if (!home || !shares || (action !== undefined && action !== 'rotate')) {
-    err.line(
-      'This runs in a container of compose.yaml: docker compose run --rm secrets holdfast secrets [rotate]',
-    );
-    return exitCodes.usage;
+    const command = 'docker compose run --rm secrets holdfast secrets [rotate]';
+    throw new UsageError(`This runs in a container of compose.yaml: ${command}`);
   }
-  if (existsSync(restoreMarkerOf(home))) {
-    err.line('A restore was interrupted: run holdfast restore again.');
-    return exitCodes.failed;
-  }
+  if (existsSync(restoreMarkerOf(home)))
+    throw failure('A restore was interrupted: run holdfast restore again.');
+  const lines = shares
+    .trim()
+    .split('\n')
+    .map((line) => line.split(' '));
   const distribute = (): void => {
-    const lines = shares
-      .trim()
-      .split('\n')
-      .map((line) => line.split(' '));
-    for (const [folder = '', own] of Map.groupBy(lines, ([each]) => each))
-      share(
-        home,
-        folder,
-        own.flatMap((line) => line.slice(1)),
-      );
+    for (const [folder = '', own] of Map.groupBy(lines, ([each]) => each)) {
+      const names = own.flatMap((line) => line.slice(1));
+      share(home, folder, names);
+    }
   };
   const publish = (keys: readonly string[]): void => {
     replaceFile(join(home, keyName), keys.join('\n'));
@@ -49,7 +43,7 @@ export const run: RunCommand = async ({ args: [action], environment, out, err })
   };
   try {
     distribute();
-    if (action === undefined) return exitCodes.fine;
+    if (action === undefined) return;
     // After an interrupted rotation there are several, and a process may be sending any of them.
     const [old, key] = [readKeyFile(join(home, keyName)), newSecret()];
     publish([...old, key]);
@@ -59,10 +53,8 @@ export const run: RunCommand = async ({ args: [action], environment, out, err })
     await setTimeout(overlapMs);
     publish([key]);
     out.line('The old key is no longer accepted.');
-    return exitCodes.fine;
   } catch (error) {
-    err.line(`The secrets cannot be written: ${describeError(error)}`);
-    return exitCodes.failed;
+    throw failure(`The secrets cannot be written: ${describeError(error)}`);
   }
 };
 

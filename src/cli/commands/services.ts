@@ -1,30 +1,32 @@
-/** How `events` and `jobs` reach the running services. Any instance of a service can respond for all. */
+/** How commands reach the running services. Any instance of a service can respond for all. */
 
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { ask } from '../../operations/control/index.ts';
-import { exitCodes, type Invocation } from '../invocation.ts';
+import { exitCodes, type Invocation, UsageError } from '../invocation.ts';
 import type { Output } from '../terminal/output.ts';
-import { tableLines } from '../terminal/table.ts';
+import { plainTable } from '../terminal/table.ts';
 import { findCluster } from './cluster.ts';
 
 const waitMs = 10_000;
 
 export type Request = <Response>(service: string, path: string, body?: unknown) => Promise<Response>;
 
-/** Returns an exit code if nothing is running, or if one of `names` is not a service. */
+/** Throws if one of `names` is not among the services. */
+export function checkServices(names: readonly string[], services: readonly string[]): void {
+  const unknown = names.find((name) => !services.includes(name));
+  if (unknown === undefined) return;
+  throw new UsageError(`There is no service ${unknown}. The services are: ${services.join(', ')}.`);
+}
+
+/** Throws if nothing is running, or if one of `names` is not a service. */
 export async function reachServices(
   invocation: Invocation,
   names: readonly string[],
-): Promise<{ services: string[]; request: Request } | number> {
+): Promise<{ services: string[]; request: Request }> {
   const cluster = await findCluster(invocation);
-  if (cluster === undefined) return exitCodes.failed;
   const rows = cluster.processes.filter(({ role }) => role === 'service');
   const services = [...new Set(rows.map((row) => row.service))];
-  const unknown = names.find((name) => !services.includes(name));
-  if (unknown !== undefined) {
-    invocation.err.line(`There is no service ${unknown}. The services are: ${services.join(', ')}.`);
-    return exitCodes.usage;
-  }
+  checkServices(names, services);
   const request: Request = (service, path, body) => {
     const row = rows.find((each) => each.service === service && each.state === 'ready');
     if (row !== undefined)
@@ -63,9 +65,9 @@ export async function listStatuses<Status>(
     }
   }
   const lines = linesOf(statuses, out);
-  if (options.json === true) out.exact(JSON.stringify(statuses, undefined, 2));
+  if (options.json === true) out.json(statuses);
   else if (lines.length === 0 && !hasFailed) out.line(none);
-  else for (const line of lines.slice(1)) out.line(line);
+  else out.lines(lines.slice(1));
   return hasFailed ? exitCodes.failed : exitCodes.fine;
 }
 
@@ -75,12 +77,17 @@ export const isNoSuchPath = (error: unknown): boolean =>
     ? ['not_found', 'unknown'].includes(error.code)
     : error instanceof SyntaxError;
 
-/** An empty line and a table, or nothing without rows. `titles` are separated by commas. */
-export function section(out: Output, titles: string, rows: readonly (string | number)[][]): string[] {
-  const cells = rows.map((row) => row.map((value) => ({ text: printable(String(value)) })));
-  const columns = titles.split(',').map((title) => ({ title }));
-  return rows.length === 0 ? [] : ['', ...tableLines(out, columns, cells)];
+type Rows = readonly (readonly (string | number)[])[];
+
+/** Formats a table of values that services sent. `titles` are separated by commas. */
+export function table(out: Output, titles: string, rows: Rows): string[] {
+  const cells = rows.map((row) => row.map((value) => printable(String(value))));
+  return plainTable(out, titles, cells);
 }
+
+/** Returns an empty line and a table, or nothing without rows. */
+export const section = (out: Output, titles: string, rows: Rows): string[] =>
+  rows.length === 0 ? [] : ['', ...table(out, titles, rows)];
 
 export const printable = (text: string): string => text.replaceAll(/\p{C}/gu, ' ');
 

@@ -1,42 +1,28 @@
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
-import { didYouMean, HoldfastError } from '../../foundation/std/index.ts';
+import { didYouMean } from '../../foundation/std/index.ts';
 import type { ResolvedSystem } from '../../operations/topology/index.ts';
 import { listOf, type SimulateSummary, simulateLimits, Tally } from '../../verification/simulate/index.ts';
-import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
+import { exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
 import type { Task } from '../simulate/wire.ts';
 import { playSeeds, type SeedRange } from '../simulate/workers.ts';
 import { Progress } from '../terminal/progress.ts';
-import { tableLines } from '../terminal/table.ts';
-import { onStopSignals } from '../up/driver/signals.ts';
-import { loadProject, type Project } from './project.ts';
+import { plainTable } from '../terminal/table.ts';
+import { interruptible } from '../up/driver/signals.ts';
+import { type Project, requireProject } from './project.ts';
 
 /** `holdfast simulate [scenario]`, which needs only the config. */
 export const run: RunCommand = async (invocation) => {
-  const { environment, err } = invocation;
-  const project = await loadProject(invocation);
-  if (project === undefined) return exitCodes.failed;
-  const interruption = new AbortController();
-  const forget = onStopSignals(
-    environment,
-    () => interruption.abort(),
-    () => process.exit(exitCodes.interrupted),
-  );
-  try {
-    const range = rangeOf(invocation);
+  const project = await requireProject(invocation);
+  const range = rangeOf(invocation);
+  return interruptible(invocation.environment, async (interrupted) => {
     for (const task of tasksOf(invocation, project)) {
-      if (!(await simulate(invocation, task, range, interruption.signal))) return exitCodes.failed;
-      if (interruption.signal.aborted) return exitCodes.interrupted;
+      if (!(await simulate(invocation, task, range, interrupted))) return exitCodes.failed;
+      if (interrupted.aborted) return exitCodes.interrupted;
     }
     return exitCodes.fine;
-  } catch (error) {
-    if (!(error instanceof HoldfastError)) throw error;
-    err.line(error.message);
-    return exitCodes.usage;
-  } finally {
-    forget();
-  }
+  });
 };
 
 function rangeOf({ options }: Invocation): SeedRange {
@@ -44,10 +30,7 @@ function rangeOf({ options }: Invocation): SeedRange {
     const text = options[name];
     if (text === undefined) return fallback;
     if (/^\d{1,9}$/.test(text) && Number(text) >= min) return Number(text);
-    throw new HoldfastError(
-      'invalid_argument',
-      `--${name} must be a whole number from ${min}, not "${text}".`,
-    );
+    throw new UsageError(`--${name} must be a whole number from ${min}, not "${text}".`);
   };
   const count = read('seeds', 1, options.seed === undefined ? simulateLimits.seeds : 1);
   return { first: read('seed', 0, 1), count, workers: read('workers', 1, availableParallelism()) };
@@ -57,7 +40,7 @@ function tasksOf({ args: [given], options, folder, environment }: Invocation, pr
   const { topology, configFile, dataFolder } = project;
   const postgres = options.postgres === true ? environment.DATABASE_URL : options.postgres;
   if (options.postgres === true && !postgres)
-    throw new HoldfastError('invalid_argument', '--postgres needs a URL, or DATABASE_URL.');
+    throw new UsageError('--postgres needs a URL, or DATABASE_URL.');
   const taskOf = (named: string | undefined, own: Pick<Task, 'systems' | 'file' | 'system'>): Task => {
     // The URL may have a password in it.
     const flags = [
@@ -96,11 +79,8 @@ function tasksOf({ args: [given], options, folder, environment }: Invocation, pr
   if (system !== undefined) return [ofSystem(system)];
   const file = resolve(folder, given);
   if (existsSync(file)) return [taskOf(given, { systems: undefined, file })];
-  const guess = didYouMean(
-    given,
-    topology.systems.map(({ name }) => name),
-  );
-  throw new HoldfastError('invalid_argument', `There is no system and no file ${given}.${guess}`);
+  const names = topology.systems.map(({ name }) => name);
+  throw new UsageError(`There is no system and no file ${given}.${didYouMean(given, names)}`);
 }
 
 /** Resolves to whether no seed failed. */
@@ -134,11 +114,8 @@ function show({ out }: Invocation, summary: SimulateSummary, elapsedMs: number):
   const { seeds, virtualMs, outcomes, faults, warnings, traceHash } = summary;
   const rows = Object.keys(outcomes)
     .sort()
-    .map((operation) => [{ text: operation }, { text: listOf(outcomes[operation] ?? {}) }]);
-  for (const line of rows.length > 0
-    ? tableLines(out, [{ title: 'operation' }, { title: 'outcomes' }], rows)
-    : [])
-    out.line(line);
+    .map((operation) => [operation, listOf(outcomes[operation] ?? {})]);
+  if (rows.length > 0) out.lines(plainTable(out, 'operation,outcomes', rows));
   out.line(`Faults: ${listOf(faults) || 'none'}.`);
   for (const warning of warnings) out.line(`Warning: ${warning}`);
   const count = (number: number): string => Math.round(number).toLocaleString('en');

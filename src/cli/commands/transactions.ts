@@ -7,9 +7,9 @@ import {
 } from '../../application/transactions/index.ts';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { ask, type ProcessRow } from '../../operations/control/index.ts';
-import { exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
+import { exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
 import { findCluster } from './cluster.ts';
-import { isNoSuchPath, printable, section, timeOf } from './services.ts';
+import { isNoSuchPath, printable, table, timeOf } from './services.ts';
 
 const usage =
   `Use: transactions ls [${transactionStates.join('|')}], locks, show|retry|cancel <id>, ` +
@@ -28,10 +28,8 @@ type Found = TransactionDetails & { readonly service: string };
 type Held = HeldLocks & { readonly service: string };
 
 /** Returns undefined for a command line that is not valid. */
-function requestOf({
-  args,
-  options: { reason, ...options },
-}: Invocation): { path: string; body?: unknown } | undefined {
+function requestOf({ args, options }: Invocation): { path: string; body?: unknown } | undefined {
+  const { reason, skipHandler = false } = options;
   const [action = '', target = '', detail = ''] = args;
   if (action === 'locks') return target === '' ? { path: locksPath } : undefined;
   if (action === 'ls') {
@@ -46,7 +44,7 @@ function requestOf({
   if (action === 'skip' || action === 'abort')
     return { path: `${path}/${action}`, body: { step: detail, reason } };
   if (action !== 'release' || !['commit', 'abort'].includes(detail)) return undefined;
-  const body = { outcome: detail, reason, skipHandler: options.skipHandler === true };
+  const body = { outcome: detail, reason, skipHandler };
   return { path: `${locksPath}/${target}/release`, body };
 }
 
@@ -55,14 +53,10 @@ export const run: RunCommand = async (invocation) => {
   const { args, options, out, err } = invocation;
   const [action = '', target = ''] = args;
   const request = requestOf(invocation);
-  if (request === undefined) {
-    err.line(usage);
-    return exitCodes.usage;
-  }
+  if (request === undefined) throw new UsageError(usage);
   const cluster = await findCluster(invocation);
-  if (cluster === undefined) return exitCodes.failed;
   const { found, locks, problems } = await queryAll(cluster.processes, { key: cluster.key, ...request });
-  for (const problem of problems) err.line(problem);
+  err.lines(problems);
   const code = problems.length > 0 ? exitCodes.failed : exitCodes.fine;
   if (action === 'ls') list(found, invocation);
   if (action === 'locks') listLocks(locks, invocation);
@@ -80,7 +74,7 @@ export const run: RunCommand = async (invocation) => {
     if (problems.length === 0) err.line(problem);
     return exitCodes.failed;
   }
-  if (options.json === true) out.exact(JSON.stringify(first, undefined, 2));
+  if (options.json === true) out.json(first);
   else if (action === 'show') show(first, invocation);
   else out.line(`${progress[action]} ${first.name} ${first.id}.`);
   return exitCodes.fine;
@@ -98,12 +92,7 @@ async function queryAll(
     try {
       const { host, port } = instances.find(({ state }) => state === 'ready') ?? {};
       if (port === undefined) throw new HoldfastError('unavailable', 'No instance is ready.');
-      const response = await ask<TransactionDetails | (TransactionDetails | HeldLocks)[]>({
-        ...request,
-        host,
-        port,
-        waitMs,
-      });
+      const response = await ask<unknown>({ ...request, host, port, waitMs });
       for (const each of [response].flat()) {
         if ('steps' in Object(each)) found.push({ service, ...(each as TransactionDetails) });
         else if ('keyCount' in Object(each)) locks.push({ service, ...(each as HeldLocks) });
@@ -115,8 +104,7 @@ async function queryAll(
   return { found, locks, problems };
 }
 
-function list(found: readonly Found[], invocation: Invocation): void {
-  const { out, options } = invocation;
+function list(found: readonly Found[], { out, options }: Invocation): void {
   const rank = ({ state }: Found): number => Number(state === 'stuck');
   const sorted = found
     .toSorted((a, b) => rank(b) - rank(a) || b.createdMs - a.createdMs)
@@ -125,25 +113,19 @@ function list(found: readonly Found[], invocation: Invocation): void {
     const step = steps.find((each) => /^(running|waiting|compensating|prepared)$/.test(each.state));
     return [id, service, name, state, timeOf(createdMs), step?.name ?? '-'];
   });
-  if (options.json === true) out.exact(JSON.stringify(sorted, undefined, 2));
+  if (options.json === true) out.json(sorted);
   else if (rows.length === 0) out.line('There are no such transactions.');
-  else table(invocation, 'ID,COORDINATOR,NAME,STATE,STARTED,STEP', rows);
+  else out.lines(table(out, 'ID,COORDINATOR,NAME,STATE,STARTED,STEP', rows));
 }
 
-function listLocks(locks: readonly Held[], invocation: Invocation): void {
-  const { out, options } = invocation;
-  const rows = locks.map(({ id, service, keyCount, sinceMs }) => [
-    id,
-    service,
-    `${keyCount}`,
-    timeOf(sinceMs),
-  ]);
-  if (options.json === true) out.exact(JSON.stringify(locks, undefined, 2));
+function listLocks(locks: readonly Held[], { out, options }: Invocation): void {
+  const rows = locks.map(({ id, service, keyCount, sinceMs }) => [id, service, keyCount, timeOf(sinceMs)]);
+  if (options.json === true) out.json(locks);
   else if (rows.length === 0) out.line('No keys are locked.');
-  else table(invocation, 'ID,PARTICIPANT,KEYS,SINCE', rows);
+  else out.lines(table(out, 'ID,PARTICIPANT,KEYS,SINCE', rows));
 }
 
-function show(found: Found, invocation: Invocation): void {
+function show(found: Found, { out }: Invocation): void {
   const { id, name, kind, service, state, decision, cause, startedBy, traceId, createdMs, nextMs } = found;
   const facts = {
     id,
@@ -155,24 +137,14 @@ function show(found: Found, invocation: Invocation): void {
     trace: traceId,
   };
   for (const [label, value] of Object.entries(facts)) {
-    if (value !== undefined) invocation.out.line(`${label.padEnd(8)} ${printable(value)}`);
+    if (value !== undefined) out.line(`${label.padEnd(8)} ${printable(value)}`);
   }
   for (const { action, step, reason, atMs } of found.resolutions ?? []) {
-    invocation.out.line(`operator ${action} ${step} at ${timeOf(atMs)}: ${printable(reason)}`);
+    out.line(`operator ${action} ${step} at ${timeOf(atMs)}: ${printable(reason)}`);
   }
-  invocation.out.line('');
-  const rows = found.steps.map((step) => {
-    return [
-      step.name,
-      step.state,
-      `${step.attempts}`,
-      `${step.compensationAttempts ?? '-'}`,
-      step.error ?? '-',
-    ];
+  out.line('');
+  const rows = found.steps.map(({ name, state, attempts, compensationAttempts, error }) => {
+    return [name, state, attempts, compensationAttempts ?? '-', error ?? '-'];
   });
-  table(invocation, 'STEP,STATE,ATTEMPTS,COMPENSATIONS,LAST ERROR', rows);
-}
-
-function table({ out }: Invocation, titles: string, rows: readonly string[][]): void {
-  for (const line of section(out, titles, rows).slice(1)) out.line(line);
+  if (rows.length > 0) out.lines(table(out, 'STEP,STATE,ATTEMPTS,COMPENSATIONS,LAST ERROR', rows));
 }

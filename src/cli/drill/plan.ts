@@ -1,4 +1,3 @@
-import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ProcessRow, SystemList } from '../../operations/control/index.ts';
 import {
   type Clients,
@@ -7,6 +6,8 @@ import {
   type ResolvedSystem,
   type Topology,
 } from '../../operations/topology/index.ts';
+import { failure, UsageError } from '../invocation.ts';
+import { suggestion } from '../terminal/text.ts';
 import type { Drill } from './drill.ts';
 import { drillsFor } from './drills.ts';
 import type { DrilledProcess } from './target.ts';
@@ -69,40 +70,35 @@ export function choose(
   const chosen = all.filter(({ drill }) => name === 'all' || drill.name === name);
   if (chosen.length === 0) {
     const guess = didYouMean(name, [...names, 'all', 'stop']);
-    throw wrong(`There is no drill ${name}.${guess} See: npx holdfast drill`);
+    throw new UsageError(`There is no drill ${name}.${guess} See: npx holdfast drill`);
   }
   if (systemName === undefined) return chosen;
   const systems = topology.systems.map((system) => system.name);
-  if (!systems.includes(systemName)) {
-    const guess = didYouMean(systemName, systems) || ` There are: ${systems.join(', ')}.`;
-    throw wrong(`There is no system ${systemName}.${guess}`);
-  }
+  if (!systems.includes(systemName))
+    throw new UsageError(`There is no system ${systemName}.${suggestion(systemName, systems)}`);
   const there = chosen.filter(({ system }) => system.name === systemName);
   if (there.length > 0) return there;
   const where = chosen.map(({ system }) => system.name).join(', ');
-  throw wrong(
+  throw new UsageError(
     name === 'all'
       ? `${systemName} says nothing of drills. See: docs/guides/drills.md`
       : `The drill ${name} is not for ${systemName}, only for ${where}.`,
   );
 }
 
-/** Keeps the drills whose system and engine are running. Throws `unavailable` if none remains. */
+/** Keeps the drills whose system and engine are running. Throws if none remains. */
 export function running(planned: readonly Planned[], rows: readonly ProcessRow[]): readonly Planned[] {
   const there = planned.filter(({ system }) =>
     rows.some(({ service }) => system.services.includes(service)),
   );
   const possible = there.filter(({ drill }) => hasEngine(drill, rows));
   if (possible.length > 0) return possible;
-  if (there[0] !== undefined) {
-    const text = `The drill ${there[0].drill.name} needs the engines. Start with: npx holdfast up --engines`;
-    throw new HoldfastError('unavailable', text);
-  }
+  if (there[0] !== undefined)
+    throw failure(
+      `The drill ${there[0].drill.name} needs the engines. Start with: npx holdfast up --engines`,
+    );
   const name = planned[0]?.system.name;
-  throw new HoldfastError(
-    'unavailable',
-    `${name} does not run here. Start it with: npx holdfast up ${name}`,
-  );
+  throw failure(`${name} does not run here. Start it with: npx holdfast up ${name}`);
 }
 
 /**
@@ -117,18 +113,20 @@ export function readCut(
   if (text === undefined) return [];
   const [one, second] = planned;
   if (one?.drill.name !== 'partition' || second !== undefined) {
-    throw wrong('--cut is for the partition of one system: npx holdfast drill partition kvs --cut kvs-1');
+    throw new UsageError(
+      '--cut is for the partition of one system: npx holdfast drill partition kvs --cut kvs-1',
+    );
   }
   const names = text.split(',').map((name) => name.trim());
   const own = rows.filter(({ service }) => one.system.services.includes(service));
-  const known = [...new Set(own.flatMap(({ service, instance }) => [service, instance]))];
-  const strange = names.find((name) => !known.includes(name));
-  if (strange !== undefined) {
-    const guess = didYouMean(strange, known) || ` There are: ${known.join(', ')}.`;
-    throw wrong(`${one.system.name} has no ${strange || 'such part'}.${guess}`);
-  }
+  const known = own.flatMap(({ service, instance }) => [service, instance]);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new UsageError(
+      `${one.system.name} has no ${unknown || 'such part'}.${suggestion(unknown, known)}`,
+    );
   if (own.every(({ service, instance }) => names.includes(service) || names.includes(instance))) {
-    throw wrong(`That is all of ${one.system.name}: a partition needs instances on both sides.`);
+    throw new UsageError(`That is all of ${one.system.name}: a partition needs instances on both sides.`);
   }
   return names;
 }
@@ -136,5 +134,3 @@ export function readCut(
 function hasEngine({ engine }: Drill, rows: readonly ProcessRow[]): boolean {
   return engine === undefined || rows.some(({ role, service }) => role === 'engine' && service === engine);
 }
-
-const wrong = (text: string): HoldfastError => new HoldfastError('invalid_argument', text);

@@ -38,7 +38,7 @@ function optionsWith(
     rows: [],
     cut: [],
     interrupted: new AbortController().signal,
-    tell: (event) => told.push(event),
+    onEvent: (event) => told.push(event),
     keep: async () => {},
   };
 }
@@ -130,12 +130,12 @@ it('applies the timeout to each step, not to the whole drill', async () => {
     await new Promise(() => {});
   };
   const isOver = Promise.withResolvers<void>();
-  const tell = (event: DrillEvent): void => {
+  const onEvent = (event: DrillEvent): void => {
     told.push(event);
     if (event.type === 'phase' && event.phase === 'healing') isOver.resolve();
   };
   const options = optionsWith(async () => clients);
-  const drill = runDrill({ ...options, drill: { ...options.drill, run }, stepMaxMs: 1_000, tell });
+  const drill = runDrill({ ...options, drill: { ...options.drill, run }, stepMaxMs: 1_000, onEvent });
   await isOver.promise;
   expect(told.flatMap((event) => (event.type === 'broken' ? event.text : []))).toEqual([
     ...steps,

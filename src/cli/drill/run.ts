@@ -17,7 +17,7 @@ export interface DrillOptions {
   readonly cut: readonly string[];
   /** Aborted when the user presses Ctrl-C. */
   readonly interrupted: AbortSignal;
-  readonly tell: (event: DrillEvent) => void;
+  readonly onEvent: (event: DrillEvent) => void;
   /** Called before the verdict is published, because a subscriber may read the report at once. */
   readonly keep: (report: DrillReport) => Promise<void>;
   /** `limits.stepMaxMs` by default. */
@@ -283,7 +283,7 @@ class RunningDrill {
 
   #tell(event: WithoutTime<DrillEvent>): void {
     const stamped = { atMs: Date.now(), ...event } as DrillEvent;
-    this.#options.tell(stamped);
+    this.#options.onEvent(stamped);
     // If `up` is gone, the drill has ended, which is reported elsewhere.
     this.#told = this.#told.then(() => this.#options.client.drills.tell(stamped)).catch(() => {});
   }

@@ -4,13 +4,11 @@ import { existsSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { describeError, Prng } from '../../foundation/std/index.ts';
-import { engineUrl, readLayout } from '../../operations/engines/index.ts';
 import { loadScenario, routedServices } from '../../operations/scenario/index.ts';
 import {
   type Clients,
   type DrillContext,
   dataVariables,
-  fillPlaceholders,
   type ScenarioSource,
   type Topology,
 } from '../../operations/topology/index.ts';
@@ -29,8 +27,7 @@ import {
   type Simulated,
   simulateLimits,
 } from '../../verification/simulate/index.ts';
-import { findRunning } from '../up/driver/control-client.ts';
-import { loopback } from '../up/options.ts';
+import { serviceSpecs } from '../service-specs.ts';
 import { limits } from './limits.ts';
 
 const unsupported = (what: string) => (): never => {
@@ -157,19 +154,10 @@ async function findDatabases(
   topology: Topology,
   { dataFolder }: DrillContext,
 ): Promise<Map<string, DatabasePlace>> {
-  const up = await findRunning(dataFolder);
-  const hasEngines = up.kind === 'running' && up.list.processes.some(({ role }) => role === 'engine');
-  const urlOf = hasEngines ? engineUrl.bind(undefined, readLayout(dataFolder)) : undefined;
-  const specs = fillPlaceholders(topology.processes, { host: loopback, dataFolder }, urlOf);
   const databases = new Map<string, DatabasePlace>();
-  for (const spec of new Map(
-    specs.filter(({ role }) => role === 'service').map((each) => [each.service, each]),
-  ).values()) {
-    const place = databasePlace(spec.service, {
-      ...process.env,
-      ...spec.env,
-      ...dataVariables(spec, dataFolder),
-    });
+  for (const spec of (await serviceSpecs(topology.processes, dataFolder)).values()) {
+    const env = { ...process.env, ...spec.env, ...dataVariables(spec, dataFolder) };
+    const place = databasePlace(spec.service, env);
     if ('url' in place || existsSync(place.file)) databases.set(spec.service, place);
   }
   return databases;

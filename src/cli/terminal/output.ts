@@ -61,6 +61,14 @@ export class Output {
     );
   }
 
+  lines(lines: readonly string[]): void {
+    for (const line of lines) this.line(line);
+  }
+
+  json(value: unknown): void {
+    this.exact(JSON.stringify(value, undefined, 2));
+  }
+
   /** Prints sanitized lines without wrapping, for text that users copy or programs read. */
   exact(text: string): void {
     const safe = text.split('\n').map((each) => safeLine(each, this.colour));

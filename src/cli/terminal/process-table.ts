@@ -1,6 +1,6 @@
 import type { ProcessRow, ProcessState } from '../../operations/control/index.ts';
 import type { Output } from './output.ts';
-import { type Cell, tableLines } from './table.ts';
+import { type Column, tableLines } from './table.ts';
 
 const paints: Readonly<Record<ProcessState, string>> = {
   starting: '33',
@@ -21,47 +21,38 @@ export function processTable(
   rows: readonly ProcessRow[],
   options: { readonly detailed: boolean; readonly wallMs: number; readonly indent?: string },
 ): string[] {
-  const troubled = rows.some(({ problem }) => problem !== null);
+  const { detailed, wallMs, indent } = options;
+  const lacks = (key: keyof ProcessRow): boolean => rows.every((row) => row[key] === null);
   // A registry knows where an instance is, but neither its pid nor its restarts.
   const isRegistered = rows.some(({ host }) => host !== undefined);
-  const zoned = options.detailed && rows.some(({ zone }) => zone !== null);
-  const weighted = options.detailed && rows.some(({ weight }) => weight !== null);
-  const columns = [
+  const uptime = ({ since }: ProcessRow): string => (since === '' ? '-' : age(wallMs - Date.parse(since)));
+  const columns: Column<ProcessRow>[] = [
     // This column can be dropped, because the instance's name starts with the service's.
-    { title: 'service', spare: true },
-    { title: 'instance' },
-    isRegistered ? { title: 'host' } : { title: 'pid', right: true },
-    { title: 'port', right: true },
-    ...(zoned ? [{ title: 'zone' }] : []),
-    ...(weighted ? [{ title: 'weight', right: true }] : []),
-    { title: 'state' },
-    ...(options.detailed
-      ? [
-          ...(isRegistered ? [] : [{ title: 'restarts', right: true, spare: true }]),
-          { title: 'since', right: true },
-        ]
-      : []),
-    ...(troubled ? [{ title: 'problem' }] : []),
+    { title: 'service', value: (row) => row.service, spare: true },
+    { title: 'instance', value: (row) => row.instance },
+    { title: 'host', value: (row) => row.host ?? '-', hidden: !isRegistered },
+    { title: 'pid', value: (row) => row.pid ?? '-', right: true, hidden: isRegistered },
+    { title: 'port', value: (row) => row.port, right: true },
+    { title: 'zone', value: (row) => row.zone ?? '-', hidden: !detailed || lacks('zone') },
+    {
+      title: 'weight',
+      value: (row) => row.weight ?? '-',
+      right: true,
+      hidden: !detailed || lacks('weight'),
+    },
+    { title: 'state', value: (row) => row.state, paint: (row) => paints[row.state] },
+    {
+      title: 'restarts',
+      value: (row) => row.restarts,
+      paint: (row) => (row.restarts > 0 ? '33' : undefined),
+      right: true,
+      spare: true,
+      hidden: !detailed || isRegistered,
+    },
+    { title: 'since', value: uptime, right: true, hidden: !detailed },
+    { title: 'problem', value: (row) => row.problem ?? '', paint: () => '31', hidden: lacks('problem') },
   ];
-  const cells = rows.map((row): Cell[] => [
-    { text: row.service },
-    { text: row.instance },
-    { text: String(row.host ?? row.pid ?? '-') },
-    { text: String(row.port) },
-    ...(zoned ? [{ text: row.zone ?? '-' }] : []),
-    ...(weighted ? [{ text: row.weight === null ? '-' : String(row.weight) }] : []),
-    { text: row.state, paint: paints[row.state] },
-    ...(options.detailed
-      ? [
-          ...(isRegistered
-            ? []
-            : [{ text: String(row.restarts), paint: row.restarts > 0 ? '33' : undefined }]),
-          { text: row.since === '' ? '-' : age(options.wallMs - Date.parse(row.since)) },
-        ]
-      : []),
-    { text: row.problem ?? '', paint: '31' },
-  ]);
-  return tableLines(output, columns, cells, options.indent);
+  return tableLines(output, columns, rows, indent);
 }
 
 /** `8 s`, `5 min`, `3 h`, `2 d`. */

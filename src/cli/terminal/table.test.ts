@@ -1,12 +1,16 @@
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
 import { Output } from './output.ts';
-import { tableLines } from './table.ts';
+import { type Column, tableLines } from './table.ts';
 
-const columns = [{ title: 'service' }, { title: 'pid', right: true }, { title: 'note' }];
 const rows = [
-  [{ text: 'echo-a' }, { text: '7' }, { text: '' }],
-  [{ text: 'b' }, { text: '12345' }, { text: 'a long note', paint: '31' }],
+  { service: 'echo-a', pid: 7, note: '' },
+  { service: 'b', pid: 12345, note: 'a long note' },
+];
+const columns: Column<(typeof rows)[number]>[] = [
+  { title: 'service', value: (row) => row.service },
+  { title: 'pid', value: (row) => row.pid, right: true },
+  { title: 'note', value: (row) => row.note, paint: () => '31' },
 ];
 
 it('aligns columns without trailing whitespace', () => {

@@ -1,48 +1,52 @@
 import { limits } from '../limits.ts';
 import type { Output } from './output.ts';
 
-export interface Column {
+export interface Column<Row> {
   readonly title: string;
+  readonly value: (row: Row) => string | number;
+  /** Returns the SGR code of a cell: 31 is red. */
+  readonly paint?: (row: Row) => string | undefined;
   readonly right?: boolean;
+  readonly hidden?: boolean;
   /** The column is dropped if the terminal is too narrow, leftmost first. */
   readonly spare?: boolean;
 }
 
-export interface Cell {
-  readonly text: string;
-  /** SGR code: 31 is red. */
-  readonly paint?: string | undefined;
-}
-
 /** Formats rows in aligned columns, two spaces apart. There are no borders, so that `awk` can read it. */
-export function tableLines(
+export function tableLines<Row>(
   output: Output,
-  columns: readonly Column[],
-  rows: readonly (readonly Cell[])[],
+  allColumns: readonly Column<Row>[],
+  rows: readonly Row[],
   indent = '',
 ): string[] {
-  const widths = columns.map(({ title }, index) =>
-    Math.max(title.length, ...rows.map((row) => row[index]?.text.length ?? 0)),
+  const columns = allColumns.filter(({ hidden }) => !hidden);
+  const widths = columns.map(({ title, value }) =>
+    Math.max(title.length, ...rows.map((row) => String(value(row)).length)),
   );
   const spare = columns.findIndex((column) => column.spare);
   // The last column may wrap.
   const needed = [...widths.slice(0, -1), Math.min(widths.at(-1) ?? 0, limits.lastColumnMin)];
   const width = needed.reduce((sum, each) => sum + each + 2, indent.length - 2);
-  if (output.terminal && spare >= 0 && width > output.columns) {
-    const fewer = rows.map((row) => row.toSpliced(spare, 1));
-    return tableLines(output, columns.toSpliced(spare, 1), fewer, indent);
-  }
-  const line = (cells: readonly Cell[]): string =>
-    indent +
-    columns
-      .map(({ right }, index) => {
-        const { text, paint } = cells[index] ?? { text: '' };
-        const width = widths[index] ?? 0;
-        const padded = right ? text.padStart(width) : text.padEnd(width);
-        // The padding is not coloured, because an underline or a background would show it.
-        return paint === undefined ? padded : padded.replace(text, () => output.paint(paint, text));
-      })
-      .join('  ')
-      .trimEnd();
-  return [line(columns.map(({ title }) => ({ text: title, paint: '2' }))), ...rows.map(line)];
+  if (output.terminal && spare >= 0 && width > output.columns)
+    return tableLines(output, columns.toSpliced(spare, 1), rows, indent);
+  const cell = (index: number, text: string, paint: string | undefined): string => {
+    const width = widths[index] ?? 0;
+    const padded = columns[index]?.right ? text.padStart(width) : text.padEnd(width);
+    // The padding is not coloured, because an underline or a background would show it.
+    return paint === undefined ? padded : padded.replace(text, () => output.paint(paint, text));
+  };
+  return [
+    columns.map(({ title }, index) => cell(index, title, '2')),
+    ...rows.map((row) =>
+      columns.map(({ value, paint }, index) => cell(index, `${value(row)}`, paint?.(row))),
+    ),
+  ].map((cells) => indent + cells.join('  ').trimEnd());
+}
+
+/** Formats rows that are lists of texts. `titles` are separated by commas. */
+export function plainTable(output: Output, titles: string, rows: readonly string[][]): string[] {
+  const columns = titles
+    .split(',')
+    .map((title, at) => ({ title, value: (row: string[]) => row[at] ?? '' }));
+  return tableLines(output, columns, rows);
 }

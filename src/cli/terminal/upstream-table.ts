@@ -1,6 +1,6 @@
 import type { EndpointState, UpstreamState } from '../../network/calls/index.ts';
 import type { Output } from './output.ts';
-import { type Cell, tableLines } from './table.ts';
+import { type Column, tableLines } from './table.ts';
 
 const paints: Readonly<Record<EndpointState['use'], string>> = {
   preferred: '32',
@@ -17,35 +17,28 @@ export function upstreamLines(output: Output, caller: string, upstream: Upstream
   const head = `${output.bold(caller)} calls ${output.bold(service)}: ${summaryOf(upstream)}`;
   if (lookup === 'unreachable') return [head, `  It cannot be looked up: ${why}`];
   if (instances.length === 0) return [head, '  No instance is known.'];
-  const columns = [
-    { title: 'instance' },
-    { title: 'address', spare: true },
-    ...(instances.some(({ zone }) => zone !== undefined) ? [{ title: 'zone' }] : []),
-    ...(instances.some(({ weight }) => weight !== 1) ? [{ title: 'weight', right: true }] : []),
-    { title: 'in flight', right: true },
-    { title: 'latency', right: true },
-    { title: 'score', right: true, spare: true },
-    { title: 'good', right: true, spare: true },
-    { title: 'bad', right: true },
-    { title: 'chosen', right: true },
-    { title: 'use' },
-    { title: 'why' },
+  const hasZones = instances.some(({ zone }) => zone !== undefined);
+  const hasWeights = instances.some(({ weight }) => weight !== 1);
+  const columns: Column<EndpointState>[] = [
+    { title: 'instance', value: (row) => row.id },
+    { title: 'address', value: (row) => row.address, spare: true },
+    { title: 'zone', value: (row) => row.zone ?? '-', hidden: !hasZones },
+    { title: 'weight', value: (row) => row.weight, right: true, hidden: !hasWeights },
+    { title: 'in flight', value: (row) => row.inFlight + row.streams, right: true },
+    { title: 'latency', value: (row) => `${row.latencyMs} ms`, right: true },
+    { title: 'score', value: (row) => row.score, right: true, spare: true },
+    { title: 'good', value: (row) => row.good, right: true, spare: true },
+    {
+      title: 'bad',
+      value: (row) => row.bad,
+      right: true,
+      paint: (row) => (row.bad > 0 ? '31' : undefined),
+    },
+    { title: 'chosen', value: (row) => row.picks, right: true },
+    { title: 'use', value: (row) => row.use, paint: (row) => paints[row.use] },
+    { title: 'why', value: (row) => row.why },
   ];
-  const rows = instances.map((each): Cell[] => [
-    { text: each.id },
-    { text: each.address },
-    ...(instances.some(({ zone }) => zone !== undefined) ? [{ text: each.zone ?? '-' }] : []),
-    ...(instances.some(({ weight }) => weight !== 1) ? [{ text: String(each.weight) }] : []),
-    { text: String(each.inFlight + each.streams) },
-    { text: `${each.latencyMs} ms` },
-    { text: String(each.score) },
-    { text: String(each.good) },
-    { text: String(each.bad), paint: each.bad > 0 ? '31' : undefined },
-    { text: String(each.picks) },
-    { text: each.use, paint: paints[each.use] },
-    { text: each.why },
-  ]);
-  return [head, ...tableLines(output, columns, rows, '  '), ...latestLine(upstream)];
+  return [head, ...tableLines(output, columns, instances, '  '), ...latestLine(upstream)];
 }
 
 function latestLine({ choices: [latest] }: UpstreamState): string[] {

@@ -1,5 +1,6 @@
-import type { Action, ActResult, ProcessRow } from '../../../operations/control/index.ts';
+import type { Action, ActResult, DownResponse, ProcessRow } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
+import { plural } from '../../terminal/text.ts';
 import type { Exit, SupervisorReport, SupervisorView } from './supervisor.ts';
 
 /** The messages about processes, kept together so that they are consistent. */
@@ -57,8 +58,6 @@ export function refusal(instance: string, action: Action, view: SupervisorView):
       if (state === 'ejected') return undefined;
       if (state === 'ready') return already(`${instance} is not ejected.`);
       return impossible(`${instance} takes no calls now: it is ${state}.`);
-    default:
-      return action satisfies never;
   }
 }
 
@@ -82,8 +81,6 @@ export function reportText(instance: string, report: SupervisorReport, reason: s
     }
     case 'drain-timeout':
       return `${instance} did not stop within ${duration(report.afterMs)}: it is killed.`;
-    default:
-      return report satisfies never;
   }
 }
 
@@ -104,6 +101,9 @@ export function slowStartText(
   const logs = `npx holdfast logs ${named.join(' ')}`;
   return `${readyText(rows, tookMs)}. Still starting: ${named.join(', ')}${more}. Wait, or see why: ${logs}`;
 }
+
+export const stoppedText = ({ stopped, tookMs }: DownResponse): string =>
+  `Stopped ${plural(stopped, 'process', 'processes')} in ${duration(tookMs)}.`;
 
 /** `0.9 s`, `12 s`, `40 ms`. */
 export function duration(ms: number): string {

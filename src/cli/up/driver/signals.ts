@@ -1,3 +1,4 @@
+import { exitCodes } from '../../invocation.ts';
 import { limits } from '../../limits.ts';
 import { underLauncher } from './parents.ts';
 
@@ -27,4 +28,15 @@ export function onStopSignals(
   return () => {
     for (const signal of signals) process.off(signal, got);
   };
+}
+
+/** Runs `work` with a signal that the first Ctrl-C aborts. A second one ends the process. */
+export async function interruptible<T>(
+  env: NodeJS.ProcessEnv,
+  work: (interrupted: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const interruption = new AbortController();
+  const exit = (): void => process.exit(exitCodes.interrupted);
+  const unwatch = onStopSignals(env, () => interruption.abort(), exit);
+  return work(interruption.signal).finally(unwatch);
 }

@@ -5,7 +5,7 @@ import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import { decodeTextFile, describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import type { GatewayConfig } from '../../../operations/topology/index.ts';
 import { limits } from './limits.ts';
-import { parseGatewayConfig, problemLine } from './parse.ts';
+import { parseGatewayConfig } from './parse.ts';
 
 /** The state of a config file. */
 export interface ConfigFileState {
@@ -40,7 +40,7 @@ export class ConfigFile {
   /** What the file held when it was opened. */
   readonly config: GatewayConfig;
   readonly #file: string;
-  #inForce: Pick<ConfigFileState, 'inForce' | 'sinceMs'>;
+  #active: Pick<ConfigFileState, 'inForce' | 'sinceMs'>;
   #refused: ConfigFileState['refused'] = null;
   #watch: ConfigFileWatch | undefined;
   #watcher: FSWatcher | undefined;
@@ -48,13 +48,13 @@ export class ConfigFile {
   /** The last content read, valid or not, or the reason why the file could not be read. */
   #seen: string;
   /** Content that was invalid at the first read, perhaps because it was half written. */
-  #doubted: string | undefined;
-  #isLooking = false;
+  #invalidOnce: string | undefined;
+  #isReading = false;
 
   /** Rejects with `invalid_argument` when the file cannot be used: there is no good config yet. */
   static async open(file: string): Promise<ConfigFile> {
     const text = await read(file);
-    const outcome = understand(file, text);
+    const outcome = configOrProblems(file, text);
     if (typeof outcome === 'string') throw new HoldfastError('invalid_argument', outcome);
     return new ConfigFile(file, text.text ?? '', outcome);
   }
@@ -62,19 +62,19 @@ export class ConfigFile {
   private constructor(file: string, seen: string, config: GatewayConfig) {
     this.#file = file;
     this.#seen = seen;
-    this.#inForce = { inForce: seen, sinceMs: null };
+    this.#active = { inForce: seen, sinceMs: null };
     this.config = config;
   }
 
   get state(): ConfigFileState {
-    return { file: this.#file, ...this.#inForce, refused: this.#refused };
+    return { file: this.#file, ...this.#active, refused: this.#refused };
   }
 
   /** Reports changes since the file was opened, until `close`. */
   watch(watch: ConfigFileWatch): void {
     this.#watch = watch;
     this.#watchFolder();
-    this.#lookIn(limits.settleMs);
+    this.#readIn(limits.settleMs);
   }
 
   close(): void {
@@ -86,49 +86,49 @@ export class ConfigFile {
   /** If the watch fails, polling still finds changes, only later. */
   #watchFolder(): void {
     try {
-      const watcher = watch(dirname(this.#file), () => this.#lookIn(limits.settleMs));
+      const watcher = watch(dirname(this.#file), () => this.#readIn(limits.settleMs));
       watcher.on('error', () => watcher.close());
       this.#watcher = watcher;
     } catch {}
   }
 
-  #lookIn(delayMs: number): void {
+  #readIn(delayMs: number): void {
     this.#timer?.cancel();
     this.#timer = this.#watch?.clock.setTimer(delayMs, () => {
       this.#timer = undefined;
       // Reads run one at a time. Otherwise an older text could be applied last.
-      if (this.#isLooking) this.#lookIn(limits.settleMs);
-      else void this.#look();
+      if (this.#isReading) this.#readIn(limits.settleMs);
+      else void this.#reload();
     });
   }
 
-  async #look(): Promise<void> {
-    this.#isLooking = true;
+  async #reload(): Promise<void> {
+    this.#isReading = true;
     const text = await read(this.#file);
-    this.#isLooking = false;
+    this.#isReading = false;
     if (this.#watch === undefined) return;
     const state = text.text ?? text.why;
-    const isDoubtful = state !== this.#seen && !this.#take(this.#watch, text, state);
-    if (isDoubtful) this.#lookIn(limits.secondLookMs);
-    else if (this.#timer === undefined) this.#lookIn(limits.lookMs);
+    const needsSecondRead = state !== this.#seen && !this.#apply(this.#watch, text, state);
+    if (needsSecondRead) this.#readIn(limits.secondLookMs);
+    else if (this.#timer === undefined) this.#readIn(limits.lookMs);
   }
 
   /** Returns false if the file must be read again. */
-  #take(watch: ConfigFileWatch, text: FileText, state: string): boolean {
-    const outcome = understand(this.#file, text);
-    if (typeof outcome === 'string' && this.#doubted !== state) {
-      this.#doubted = state;
+  #apply(watch: ConfigFileWatch, text: FileText, state: string): boolean {
+    const outcome = configOrProblems(this.#file, text);
+    if (typeof outcome === 'string' && this.#invalidOnce !== state) {
+      this.#invalidOnce = state;
       return false;
     }
     this.#seen = state;
-    this.#doubted = undefined;
+    this.#invalidOnce = undefined;
     const atMs = watch.clock.wallMs();
     if (typeof outcome === 'string') {
       this.#refused = { atMs, why: outcome, text: text.text ?? null };
       watch.refused(outcome);
     } else {
       this.#refused = null;
-      this.#inForce = { inForce: state, sinceMs: atMs };
+      this.#active = { inForce: state, sinceMs: atMs };
       watch.changed(outcome);
     }
     return true;
@@ -155,10 +155,12 @@ async function read(file: string): Promise<FileText> {
 }
 
 /** Returns the parsed config, or a text that lists its problems. */
-function understand(file: string, text: FileText): GatewayConfig | string {
+function configOrProblems(file: string, text: FileText): GatewayConfig | string {
   if (text.text === undefined) return text.why;
-  const parsed = parseGatewayConfig(text.text);
-  return parsed.ok
-    ? parsed.config
-    : parsed.problems.map((problem) => problemLine(file, problem)).join('\n');
+  try {
+    return parseGatewayConfig(text.text, file);
+  } catch (error) {
+    if (error instanceof HoldfastError) return error.message;
+    throw error;
+  }
 }

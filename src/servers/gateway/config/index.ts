@@ -1,7 +1,7 @@
 export type { ConfigFileState } from './config-file.ts';
 export { gatewayDefaults } from './environment.ts';
 export { explainRoute } from './explain.ts';
-export { parseGatewayConfig, problemLine } from './parse.ts';
+export { parseGatewayConfig } from './parse.ts';
 export {
   type AuthRules,
   coordinatorName,

@@ -1,33 +1,35 @@
 import { describe, expect, it } from 'vitest';
-import { parseGatewayConfig, problemLine } from './parse.ts';
+import { parseGatewayConfig } from './parse.ts';
+
+const parse = (text: string) => parseGatewayConfig(text, 'g.json');
 
 /** Returns the problems of a config text, as a terminal shows them. */
 function linesOf(text: string): string[] {
-  const parsed = parseGatewayConfig(text);
-  return parsed.ok ? [] : parsed.problems.map((problem) => problemLine('g.json', problem));
+  try {
+    parse(text);
+    return [];
+  } catch (error) {
+    expect(error).toMatchObject({ code: 'invalid_argument' });
+    return (error as Error).message.split('\n');
+  }
 }
 
 describe('parseGatewayConfig', () => {
   it('accepts an object or a bare list of routes', () => {
     const routes = [{ prefix: '/echo-a', service: 'echo-a' }];
-    expect(parseGatewayConfig(JSON.stringify(routes))).toEqual({ ok: true, config: { routes } });
-    expect(parseGatewayConfig(JSON.stringify({ routes }))).toEqual({ ok: true, config: { routes } });
-    expect(parseGatewayConfig('[]')).toEqual({ ok: true, config: { routes: [] } });
+    expect(parse(JSON.stringify(routes))).toEqual({ routes });
+    expect(parse(JSON.stringify({ routes }))).toEqual({ routes });
+    expect(parse('[]')).toEqual({ routes: [] });
   });
 
   it('accepts comments and trailing commas', () => {
     const text = '// ours\n{ "routes": [ /* none yet */ ], "defaults": { "timeoutMs": 5e2, }, }\n';
-    expect(parseGatewayConfig(text)).toEqual({
-      ok: true,
-      config: { routes: [], defaults: { timeoutMs: 500 } },
-    });
+    expect(parse(text)).toEqual({ routes: [], defaults: { timeoutMs: 500 } });
   });
 
   it('reads escaped backslashes, slashes and code points', () => {
     const text = String.raw`{"routes": [], "pages": [{"prefix": "\/a", "files": "C:\\new\\d\u00e9"}]}`;
-    expect(parseGatewayConfig(text)).toMatchObject({
-      config: { pages: [{ prefix: '/a', files: 'C:\\new\\dé' }] },
-    });
+    expect(parse(text)).toMatchObject({ pages: [{ prefix: '/a', files: 'C:\\new\\dé' }] });
   });
 
   it('reports the line and column of every validation error', () => {

@@ -1,9 +1,8 @@
 import type { Clock } from '../../../foundation/host/index.ts';
-import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { GatewayConfig } from '../../../operations/topology/index.ts';
 import { ConfigFile, type ConfigFileState } from './config-file.ts';
 import { gatewayDefaults, gatewayTls, type Variables } from './environment.ts';
-import { parseGatewayConfig, problemLine } from './parse.ts';
+import { parseGatewayConfig } from './parse.ts';
 import { type GatewayRules, gatewayRules } from './rules.ts';
 
 /** Names a file with the config, which may change while the gateway runs. */
@@ -53,8 +52,5 @@ export async function openGatewaySource(variables: Variables): Promise<GatewaySo
       close: () => file.close(),
     };
   }
-  const parsed = parseGatewayConfig(variables[textVariable] || '[]');
-  if (parsed.ok) return fixedSource(parsed.config, variables);
-  const lines = parsed.problems.map((problem) => problemLine(textVariable, problem));
-  throw new HoldfastError('invalid_argument', lines.join('\n'));
+  return fixedSource(parseGatewayConfig(variables[textVariable] || '[]', textVariable), variables);
 }
