@@ -58,7 +58,7 @@ export const limits = {
   lastLinesMax: 40,
   logFileBytesMax: 10 * 1024 * 1024,
   /** How often an unwritable log file is retried, and a removed one is detected. */
-  logLookMs: 1000,
+  logCheckMs: 1000,
   /** Output buffered for a slow terminal. Any excess goes only to the log files. */
   outputQueueBytesMax: 1024 * 1024,
   logLinesDefault: 100,
@@ -78,13 +78,13 @@ export const limits = {
   controlBodyBytesMax: 512 * 1024,
   controlConnectionsMax: 256,
   /** Unauthenticated connections. A new one beyond this closes the oldest. */
-  controlStrangersMax: 32,
+  controlUnauthenticatedMax: 32,
   /** How often connections are checked for an incomplete request. */
   controlCheckMs: 500,
   /** How long another `up` may take from claiming the data folder to responding. */
   claimSettleMaxMs: 3000,
   /** How often a running `up` checks that its run file still exists. */
-  recordLookMs: 1000,
+  recordCheckMs: 1000,
   /** How long other commands wait for `up` to repair an unreadable run file. */
   recordHealMaxMs: 2500,
 

@@ -16,9 +16,8 @@ export class LogReader {
   readonly #file: string;
   readonly #lines: Lines;
   #fd: number | undefined;
-  #inode = 0;
   #position = 0;
-  #got: LogLine[] = [];
+  readonly #got: LogLine[] = [];
 
   constructor(name: string, file: string) {
     this.#name = name;
@@ -28,54 +27,59 @@ export class LogReader {
 
   /** Returns the last lines, including those of the rotated file if needed. `next` continues after them. */
   tail(count: number): LogLine[] {
-    let recent: LogLine[] = [];
-    if (this.#open()) {
-      const fd = this.#fd as number;
-      this.#position = fstatSync(fd).size;
-      recent = lastLines(this.#name, fd, this.#position);
-    }
-    if (recent.length >= count) return count === 0 ? [] : recent.slice(-count);
-    const older = withFile(`${this.#file}.1`, (fd) => lastLines(this.#name, fd, fstatSync(fd).size));
-    return [...(older ?? []), ...recent].slice(-count);
+    const recent = this.#lastLines();
+    if (recent.length >= count) return recent.slice(recent.length - count);
+    const rotated = new LogReader(this.#name, `${this.#file}.1`);
+    const older = rotated.#lastLines();
+    rotated.#close();
+    return [...older, ...recent].slice(-count);
   }
 
   next(): LogLine[] {
-    if (this.#fd === undefined && !this.#open()) return [];
-    this.#read();
-    if (this.#rotated()) {
-      closeSync(this.#fd as number);
-      this.#fd = undefined;
-      if (this.#open()) this.#read();
-    }
-    const got = this.#got;
-    this.#got = [];
-    return got;
+    const lines = this.#read();
+    if (!this.#isRotated()) return lines;
+    this.#close();
+    return [...lines, ...this.#read()];
   }
 
-  #open(): boolean {
-    try {
-      this.#fd = openSync(this.#file, 'r');
-      this.#inode = fstatSync(this.#fd).ino;
-      this.#position = 0;
-      return true;
-    } catch {
-      return false;
-    }
+  #lastLines(): LogLine[] {
+    const fd = this.#open();
+    const start = fd === undefined ? 0 : Math.max(0, fstatSync(fd).size - limits.logTailBytesMax);
+    this.#position = start;
+    const lines = this.#read();
+    this.#lines.end();
+    // The first line may be torn when the file is longer than what was read.
+    return [...lines, ...this.#got.splice(0)].slice(start > 0 ? 1 : 0);
   }
 
-  #read(): void {
+  #read(): LogLine[] {
+    const fd = this.#open();
     const chunk = Buffer.alloc(64 * 1024);
     for (;;) {
-      const length = readSync(this.#fd as number, chunk, 0, chunk.length, this.#position);
-      if (length === 0) return;
+      const length = fd === undefined ? 0 : readSync(fd, chunk, 0, chunk.length, this.#position);
+      if (length === 0) return this.#got.splice(0);
       this.#position += length;
-      this.#lines.take(Buffer.from(chunk.subarray(0, length)));
+      this.#lines.take(chunk.subarray(0, length));
     }
   }
 
-  #rotated(): boolean {
+  /** Returns undefined while the file is missing or unreadable. */
+  #open(): number | undefined {
     try {
-      return statSync(this.#file).ino !== this.#inode;
+      this.#fd ??= openSync(this.#file, 'r');
+    } catch {}
+    return this.#fd;
+  }
+
+  #close(): void {
+    if (this.#fd !== undefined) closeSync(this.#fd);
+    this.#fd = undefined;
+    this.#position = 0;
+  }
+
+  #isRotated(): boolean {
+    try {
+      return this.#fd !== undefined && statSync(this.#file).ino !== fstatSync(this.#fd).ino;
     } catch {
       return false;
     }
@@ -87,32 +91,6 @@ export function inOrder(lines: readonly LogLine[]): LogLine[] {
   return lines.toSorted((left, right) =>
     left.stamp < right.stamp ? -1 : left.stamp > right.stamp ? 1 : 0,
   );
-}
-
-function withFile<T>(file: string, use: (fd: number) => T): T | undefined {
-  let fd: number;
-  try {
-    fd = openSync(file, 'r');
-  } catch {
-    return undefined;
-  }
-  try {
-    return use(fd);
-  } finally {
-    closeSync(fd);
-  }
-}
-
-function lastLines(name: string, fd: number, size: number): LogLine[] {
-  const length = Math.min(size, limits.logTailBytesMax);
-  const chunk = Buffer.alloc(length);
-  readSync(fd, chunk, 0, length, size - length);
-  const lines: string[] = [];
-  const cutter = new Lines((line) => lines.push(line));
-  cutter.take(chunk);
-  cutter.end();
-  // The first line may be torn when the file is longer than what was read.
-  return lines.slice(size > length ? 1 : 0).map((line) => parsed(name, line));
 }
 
 function parsed(name: string, line: string): LogLine {

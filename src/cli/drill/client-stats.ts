@@ -45,7 +45,7 @@ export class ClientStats {
   /** What was recorded since the last call. */
   take(nowMs: number): ClientSample {
     const { operations, errors } = this;
-    const figures: ClientSample = {
+    const sample: ClientSample = {
       forMs: Math.round(nowMs - this.#sinceMs),
       operations: operations - this.#before.operations,
       errors: errors - this.#before.errors,
@@ -54,6 +54,6 @@ export class ClientStats {
     this.#before = { operations, errors };
     this.#sinceMs = nowMs;
     this.#slowestMs = 0;
-    return figures;
+    return sample;
   }
 }

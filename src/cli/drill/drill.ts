@@ -15,5 +15,5 @@ export interface Drill {
   /** It only kills, stops, pauses and restarts instances, which Compose can do too. */
   readonly isPortable?: boolean;
   isFor(system: ResolvedSystem, topology: Topology): boolean;
-  run(drillTarget: DrillTarget): Promise<void>;
+  run(target: DrillTarget): Promise<void>;
 }

@@ -2,7 +2,7 @@ import type { ResolvedSystem, Topology } from '../../operations/topology/index.t
 import type { Drill } from './drill.ts';
 import { engineDrills } from './engine-drills.ts';
 import { limits } from './limits.ts';
-import type { DrilledProcess } from './target.ts';
+import type { DrilledProcess, DrillTarget } from './target.ts';
 import { transactionDrills } from './transaction-drills.ts';
 
 const processes: readonly Drill[] = [
@@ -11,12 +11,9 @@ const processes: readonly Drill[] = [
     summary: 'kill -9 of one instance after the other, each when the one before is back',
     isSpared: true,
     isFor: hasSpares,
-    async run(drillTarget) {
-      for (const { instance } of await drillTarget.spared()) {
-        drillTarget.say(`killed: ${instance}`);
-        await drillTarget.act('kill', [instance]);
-        await drillTarget.heal();
-        await drillTarget.pass(limits.betweenMs);
+    async run(target) {
+      for (const { instance } of await target.spared()) {
+        await killAndRecover(target, [instance], `killed: ${instance}`);
       }
     },
   },
@@ -25,13 +22,10 @@ const processes: readonly Drill[] = [
     summary: 'kill -9 of everything at once, twice, as in a power cut',
     isSpared: false,
     isFor: () => true,
-    async run(drillTarget) {
-      const all = drillTarget.instances.map(({ instance }) => instance);
+    async run(target) {
+      const all = target.instances.map(({ instance }) => instance);
       for (const time of ['', ' again']) {
-        drillTarget.say(`killed at once${time}: all ${all.length} instances`);
-        await drillTarget.act('kill', all);
-        await drillTarget.heal();
-        await drillTarget.pass(limits.betweenMs);
+        await killAndRecover(target, all, `killed at once${time}: all ${all.length} instances`);
       }
     },
   },
@@ -40,11 +34,11 @@ const processes: readonly Drill[] = [
     summary: 'an instance hangs: its connections stay open, and it does not respond',
     isSpared: true,
     isFor: hasSpares,
-    async run(drillTarget) {
-      const victims = await drillTarget.victims();
-      drillTarget.say(`hangs: ${listed(victims)}`);
-      await drillTarget.act('pause', namesOf(victims));
-      await drillTarget.pass(limits.brokenMs);
+    async run(target) {
+      const victims = await target.victims();
+      target.say(`hangs: ${listed(victims)}`);
+      await target.act('pause', namesOf(victims));
+      await target.pass(limits.brokenMs);
     },
   },
   {
@@ -52,11 +46,11 @@ const processes: readonly Drill[] = [
     summary: 'instances are restarted one at a time, as in a deployment',
     isSpared: true,
     isFor: hasSpares,
-    async run(drillTarget) {
-      for (const { instance } of await drillTarget.spared()) {
-        drillTarget.say(`restarted: ${instance}`);
-        await drillTarget.act('restart', [instance]);
-        await drillTarget.pass(limits.betweenMs);
+    async run(target) {
+      for (const { instance } of await target.spared()) {
+        target.say(`restarted: ${instance}`);
+        await target.act('restart', [instance]);
+        await target.pass(limits.betweenMs);
       }
     },
   },
@@ -65,13 +59,10 @@ const processes: readonly Drill[] = [
     summary: 'the leader is killed, four times in a row',
     isSpared: true,
     isFor: ({ drill }) => drill?.leader !== undefined,
-    async run(drillTarget) {
+    async run(target) {
       for (let count = 0; count < 4; count++) {
-        const leader = await drillTarget.leader();
-        drillTarget.say(`killed the leader: ${leader}`);
-        await drillTarget.act('kill', [leader]);
-        await drillTarget.heal();
-        await drillTarget.pass(limits.betweenMs);
+        const leader = await target.leader();
+        await killAndRecover(target, [leader], `killed the leader: ${leader}`);
       }
     },
   },
@@ -80,10 +71,10 @@ const processes: readonly Drill[] = [
     summary: 'the registry is down for longer than its lease TTL',
     isSpared: true,
     isFor: (_, topology) => topology.processes.some(({ role }) => role === 'registry'),
-    async run(drillTarget) {
-      drillTarget.say('stopped: the registry');
-      await drillTarget.act('stop', ['registry']);
-      await drillTarget.pass(limits.outageMs);
+    async run(target) {
+      target.say('stopped: the registry');
+      await target.act('stop', ['registry']);
+      await target.pass(limits.outageMs);
     },
   },
 ];
@@ -94,11 +85,11 @@ const machines: readonly Drill[] = [
     summary: `${limits.slowLinkMs} ms of latency is added to all traffic of an instance`,
     isSpared: true,
     isFor: hasSpares,
-    async run(drillTarget) {
-      const victims = await drillTarget.victims();
-      drillTarget.say(`slow links: ${listed(victims)}`);
-      await drillTarget.impose(drillTarget.between(victims, { delayMs: limits.slowLinkMs }));
-      await drillTarget.pass(limits.brokenMs);
+    async run(target) {
+      const victims = await target.victims();
+      target.say(`slow links: ${listed(victims)}`);
+      await target.impose(target.between(victims, { delayMs: limits.slowLinkMs }));
+      await target.pass(limits.brokenMs);
     },
   },
   {
@@ -106,17 +97,17 @@ const machines: readonly Drill[] = [
     summary: 'the network links of an instance fail repeatedly',
     isSpared: true,
     isFor: hasSpares,
-    async run(drillTarget) {
-      const victims = await drillTarget.victims();
-      const loss = drillTarget.between(victims, { drop: true });
-      drillTarget.say(`flapping links: ${listed(victims)}`);
+    async run(target) {
+      const victims = await target.victims();
+      const loss = target.between(victims, { drop: true });
+      target.say(`flapping links: ${listed(victims)}`);
       // Loss comes in bursts (Gilbert, 1960).
       const endMs = performance.now() + limits.brokenMs;
       while (performance.now() < endMs) {
-        await drillTarget.impose(loss);
-        await drillTarget.pass(limits.lossMs);
-        await drillTarget.impose({});
-        await drillTarget.pass(limits.soundMs);
+        await target.impose(loss);
+        await target.pass(limits.lossMs);
+        await target.impose({});
+        await target.pass(limits.soundMs);
       }
     },
   },
@@ -125,11 +116,11 @@ const machines: readonly Drill[] = [
     summary: 'an instance is cut off from the rest of its system',
     isSpared: true,
     isFor: hasSpares,
-    async run(drillTarget) {
-      const group = await drillTarget.cutOff();
-      drillTarget.say(`cut off from the others: ${listed(group)}`);
-      await drillTarget.impose(drillTarget.between(group, { drop: true }));
-      await drillTarget.pass(limits.brokenMs);
+    async run(target) {
+      const group = await target.cutOff();
+      target.say(`cut off from the others: ${listed(group)}`);
+      await target.impose(target.between(group, { drop: true }));
+      await target.pass(limits.brokenMs);
     },
   },
   {
@@ -137,11 +128,11 @@ const machines: readonly Drill[] = [
     summary: 'the disk of an instance is full',
     isSpared: true,
     isFor: keepsData,
-    async run(drillTarget) {
-      const victims = await drillTarget.victims(drillTarget.system.drill?.stores);
-      drillTarget.say(`disk full: ${listed(victims)}`);
-      await drillTarget.afflict(victims, { kind: 'disk', full: true });
-      await drillTarget.pass(limits.brokenMs);
+    async run(target) {
+      const victims = await target.victims(target.system.drill?.stores);
+      target.say(`disk full: ${listed(victims)}`);
+      await target.afflict(victims, { kind: 'disk', full: true });
+      await target.pass(limits.brokenMs);
     },
   },
   {
@@ -149,15 +140,15 @@ const machines: readonly Drill[] = [
     summary: 'the clock of an instance jumps an hour ahead, then an hour back',
     isSpared: true,
     isFor: keepsData,
-    async run(drillTarget) {
-      const victims = await drillTarget.victims(drillTarget.system.drill?.stores);
+    async run(target) {
+      const victims = await target.victims(target.system.drill?.stores);
       for (const [offsetMs, where] of [
         [limits.clockJumpMs, 'ahead'],
         [-limits.clockJumpMs, 'behind'],
       ] as const) {
-        drillTarget.say(`clock an hour ${where}: ${listed(victims)}`);
-        await drillTarget.afflict(victims, { kind: 'clock', offsetMs });
-        await drillTarget.pass(limits.brokenMs / 2);
+        target.say(`clock an hour ${where}: ${listed(victims)}`);
+        await target.afflict(victims, { kind: 'clock', offsetMs });
+        await target.pass(limits.brokenMs / 2);
       }
     },
   },
@@ -172,10 +163,10 @@ export function drillsFor(system: ResolvedSystem, topology: Topology): readonly 
       summary: `${service} is down for a while, and has no fallback`,
       isSpared: false,
       isFor: () => true,
-      async run(drillTarget) {
-        drillTarget.say(`stopped: ${service}`);
-        await drillTarget.act('stop', [service]);
-        await drillTarget.pass(limits.brokenMs);
+      async run(target) {
+        target.say(`stopped: ${service}`);
+        await target.act('stop', [service]);
+        await target.pass(limits.brokenMs);
       },
     }),
   );
@@ -190,6 +181,13 @@ export function drillsFor(system: ResolvedSystem, topology: Topology): readonly 
     ...transactionDrills,
     ...outages.map(portable),
   ].filter((each) => each.isFor(system, topology));
+}
+
+async function killAndRecover(target: DrillTarget, names: readonly string[], text: string): Promise<void> {
+  target.say(text);
+  await target.act('kill', names);
+  await target.heal();
+  await target.pass(limits.betweenMs);
 }
 
 const portable = (drill: Drill): Drill => ({ ...drill, isPortable: true });

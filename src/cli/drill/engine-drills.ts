@@ -13,14 +13,14 @@ export const engineDrills: readonly Drill[] = [
     // No other node can take writes until the promotion.
     isSpared: false,
     ...needs('postgres'),
-    async run(drillTarget) {
-      const [primary = ''] = await waitFor(drillTarget, 'postgres', 'primary', (names) => names.length > 0);
-      drillTarget.say(`killed the primary: ${primary}`);
-      await drillTarget.act('kill', [primary]);
+    async run(target) {
+      const [primary = ''] = await waitFor(target, 'postgres', 'primary', (names) => names.length > 0);
+      target.say(`killed the primary: ${primary}`);
+      await target.act('kill', [primary]);
       const isReplaced = ([name]: string[]): boolean => name !== undefined && name !== primary;
-      const [successor] = await waitFor(drillTarget, 'postgres', 'primary', isReplaced);
-      drillTarget.say(`promoted: ${successor}`);
-      await waitFor(drillTarget, 'postgres', 'replica', (names) => names.includes(primary));
+      const [successor] = await waitFor(target, 'postgres', 'primary', isReplaced);
+      target.say(`promoted: ${successor}`);
+      await waitFor(target, 'postgres', 'replica', (names) => names.includes(primary));
     },
   },
   {
@@ -28,13 +28,11 @@ export const engineDrills: readonly Drill[] = [
     summary: 'one PostgreSQL replica stops replaying, then both do',
     isSpared: true,
     ...needs('postgres'),
-    async run(drillTarget) {
-      const replicas = await waitFor(drillTarget, 'postgres', 'replica', (names) => names.length > 1);
+    async run(target) {
+      const replicas = await waitFor(target, 'postgres', 'replica', (names) => names.length > 1);
       for (const group of [replicas.slice(0, 1), replicas]) {
-        drillTarget.say(`replay paused: ${group.join(' and ')}`);
-        await Promise.all(
-          group.map((name) => pauseReplay(drillTarget.dataFolder, name, limits.brokenMs / 2)),
-        );
+        target.say(`replay paused: ${group.join(' and ')}`);
+        await Promise.all(group.map((name) => pauseReplay(target.dataFolder, name, limits.brokenMs / 2)));
       }
     },
   },
@@ -43,19 +41,17 @@ export const engineDrills: readonly Drill[] = [
     summary: 'a Redis primary hangs until its replica takes over, then another one is killed',
     isSpared: true,
     ...needs('redis'),
-    async run(drillTarget) {
-      const before = await waitFor(drillTarget, 'redis', 'primary', (names) => names.length > 2);
+    async run(target) {
+      const before = await waitFor(target, 'redis', 'primary', (names) => names.length > 2);
       const [first = '', second = ''] = before;
-      drillTarget.say(`paused a primary: ${first}`);
-      await drillTarget.act('pause', [first]);
-      await waitFor(drillTarget, 'redis', 'primary', (names) =>
-        names.some((name) => !before.includes(name)),
-      );
-      await drillTarget.heal();
-      await waitFor(drillTarget, 'redis', 'replica', (names) => names.includes(first));
-      drillTarget.say(`killed a primary: ${second}`);
-      await drillTarget.act('kill', [second]);
-      await drillTarget.pass(limits.brokenMs / 2);
+      target.say(`paused a primary: ${first}`);
+      await target.act('pause', [first]);
+      await waitFor(target, 'redis', 'primary', (names) => names.some((name) => !before.includes(name)));
+      await target.heal();
+      await waitFor(target, 'redis', 'replica', (names) => names.includes(first));
+      target.say(`killed a primary: ${second}`);
+      await target.act('kill', [second]);
+      await target.pass(limits.brokenMs / 2);
     },
   },
 ];
@@ -70,22 +66,17 @@ export function needs(engine: EngineName): Pick<Drill, 'engine' | 'isFor'> {
 
 /** Polls the nodes in a role until they are as expected. Throws `unavailable` if they are not in time. */
 export async function waitFor(
-  drillTarget: DrillTarget,
+  target: DrillTarget,
   engine: EngineName,
   role: 'primary' | 'replica',
   isExpected: (names: string[]) => boolean,
 ): Promise<string[]> {
-  const endMs = performance.now() + limits.engineWaitMaxMs;
-  for (;;) {
-    const names = await nodesInRole(drillTarget.dataFolder, engine, role);
-    if (isExpected(names)) return names;
-    if (performance.now() > endMs) {
-      const found = `in service as a ${role}: ${names.join(', ') || 'none'}`;
-      throw new HoldfastError(
-        'unavailable',
-        `${engine} is not as expected (${found}). See: npx holdfast ps`,
-      );
-    }
-    await drillTarget.pass(limits.enginePollMs);
-  }
+  let names: string[] = [];
+  const check = async (): Promise<boolean> => {
+    names = await nodesInRole(target.dataFolder, engine, role);
+    return isExpected(names);
+  };
+  if (await target.poll(check, limits.engineWaitMaxMs, limits.enginePollMs)) return names;
+  const found = `in service as a ${role}: ${names.join(', ') || 'none'}`;
+  throw new HoldfastError('unavailable', `${engine} is not as expected (${found}). See: npx holdfast ps`);
 }

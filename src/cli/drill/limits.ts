@@ -44,9 +44,9 @@ export const limits = {
   /** The clean-up timeout of a stopped drill, which is shorter because a user may be waiting. */
   leaveMaxMs: 30_000,
 
-  figuresPeriodMs: 500,
+  samplePeriodMs: 500,
   /** Heartbeat period during the checks, well below the silence after which `up` ends a drill as hung. */
-  reminderPeriodMs: 5_000,
+  heartbeatPeriodMs: 5_000,
   /** The number of errors that are shown. All errors are counted. */
   errorsShownMax: 5,
   errorCharactersMax: 300,

@@ -121,12 +121,12 @@ it('does not report a manually ejected instance as ready', async () => {
 
 it('applies the timeout to each step, not to the whole drill', async () => {
   const steps = ['one', 'two', 'three', 'four', 'five'];
-  const run = async (drillTarget: DrillTarget): Promise<void> => {
+  const run = async (target: DrillTarget): Promise<void> => {
     for (const step of steps) {
-      drillTarget.say(step);
-      await drillTarget.pass(250);
+      target.say(step);
+      await target.pass(250);
     }
-    drillTarget.say('one that hangs');
+    target.say('one that hangs');
     await new Promise(() => {});
   };
   const isOver = Promise.withResolvers<void>();
@@ -154,7 +154,7 @@ it('counts operations during the drill, but only failed ones during the checks',
         for (let count = 0; count < 9; count++) record({ client: 'ada', startMs: performance.now() });
         record({ client: 'ada', startMs: performance.now(), error: 'an order is gone' });
         // This is long enough for a sample to be sent, if sampling were still active.
-        await pass(2 * limits.figuresPeriodMs);
+        await pass(2 * limits.samplePeriodMs);
       },
     };
   };

@@ -1,20 +1,15 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { describeError, HoldfastError, must } from '../../foundation/std/index.ts';
 import type { ClientSample, DrillEvent, DrillReport, Phase, Step } from '../../operations/control/index.ts';
-import type { Check, Clients, CommandContext, ResolvedSystem } from '../../operations/topology/index.ts';
+import type { Check, Clients } from '../../operations/topology/index.ts';
 import { ClientStats } from './client-stats.ts';
 import type { Drill } from './drill.ts';
 import { limits } from './limits.ts';
-import { type DrillControl, type DrilledProcess, DrillTarget } from './target.ts';
+import { DrillTarget, type DrillTargetOptions } from './target.ts';
 import { outcomeOf, shortened } from './verdict.ts';
 
-export interface DrillOptions {
+export interface DrillOptions extends Omit<DrillTargetOptions, 'ending' | 'say'> {
   readonly drill: Drill;
-  readonly system: ResolvedSystem;
-  readonly client: DrillControl;
-  readonly context: CommandContext;
-  readonly rows: readonly DrilledProcess[];
-  readonly cut: readonly string[];
   /** Aborted when the user presses Ctrl-C. */
   readonly interrupted: AbortSignal;
   readonly onEvent: (event: DrillEvent) => void;
@@ -61,12 +56,12 @@ class RunningDrill {
   readonly #stopped: AbortSignal;
   readonly #startedAtMs = Date.now();
   readonly #startMs = performance.now();
-  readonly #tally = new ClientStats(this.#startMs);
+  readonly #stats = new ClientStats(this.#startMs);
   readonly #steps: Step[] = [];
-  readonly #figures: (ClientSample & { readonly atS: number })[] = [];
+  readonly #samples: (ClientSample & { readonly atS: number })[] = [];
   #clients: Promise<Clients> | undefined;
   /** Chains the event requests, so that they arrive in order. */
-  #told: Promise<unknown> = Promise.resolve();
+  #sent: Promise<unknown> = Promise.resolve();
 
   constructor(options: DrillOptions, stopped: AbortSignal) {
     this.#options = options;
@@ -76,13 +71,13 @@ class RunningDrill {
   /** Rejects when it is stopped, and when the report cannot be kept. */
   async run(): Promise<DrillReport> {
     const { drill, system, keep } = this.#options;
-    this.#tell({ type: 'begun', drill: drill.name, system: system.name });
+    this.#emit({ type: 'begun', drill: drill.name, system: system.name });
     const checks = await this.#checks();
     await this.#addStepsByHand();
     const report = this.#report(checks);
     await keep(report);
-    this.#tell({ type: 'verdict', report });
-    await this.#told;
+    this.#emit({ type: 'verdict', report });
+    await this.#sent;
     return report;
   }
 
@@ -98,20 +93,20 @@ class RunningDrill {
   }
 
   async #checks(): Promise<readonly Check[]> {
-    const watch = setInterval(() => this.#measure(), limits.figuresPeriodMs);
+    const watch = setInterval(() => this.#measure(), limits.samplePeriodMs);
     const { clients, problems } = await this.#useAndBreak().finally(() => clearInterval(watch));
     if (clients === undefined) return problems;
-    this.#tally.end(performance.now());
+    this.#stats.end(performance.now());
     this.#phase('checking');
     // No samples are sent in this phase, and `up` ends a drill that is silent for too long.
-    const reminder = setInterval(() => this.#phase('checking'), limits.reminderPeriodMs);
+    const heartbeat = setInterval(() => this.#phase('checking'), limits.heartbeatPeriodMs);
     try {
       const judged = await this.#judge(clients);
       const left = await this.#cleanUp(clients);
       // This comes last, because operations in flight may still fail.
-      return [...problems, ...this.#answered(), ...judged, ...left];
+      return [...problems, ...this.#errorCheck(), ...judged, ...left];
     } finally {
-      clearInterval(reminder);
+      clearInterval(heartbeat);
     }
   }
 
@@ -120,9 +115,8 @@ class RunningDrill {
     this.#phase('warming-up');
     let clients: Clients;
     try {
-      const { ending } = this.#timeLimit(limits.clientsStartMaxMs);
       this.#clients = this.#startClients();
-      clients = await Promise.race([whenAborted(ending), this.#clients]);
+      clients = await this.#within(limits.clientsStartMaxMs, this.#clients);
     } catch (error) {
       this.#stopped.throwIfAborted();
       const notJudged = `They could not begin: ${describeError(error)}`;
@@ -141,7 +135,7 @@ class RunningDrill {
     const { startClients } = await must(source, 'a system with a drill').clients();
     const clients = await startClients({
       ...context,
-      record: (operation) => this.#tally.record(operation, performance.now()),
+      record: (operation) => this.#stats.record(operation, performance.now()),
     });
     // The drill may be stopped while the clients are cleaning up.
     return {
@@ -153,24 +147,24 @@ class RunningDrill {
 
   /** Injects the faults and resolves to any problems. A system that does not recover has failed. */
   async #break(): Promise<readonly Check[]> {
-    const { drill, system, client, context, rows, cut, stepMaxMs = limits.stepMaxMs } = this.#options;
+    const { drill, client, stepMaxMs = limits.stepMaxMs } = this.#options;
     const { ending, renew } = this.#timeLimit(stepMaxMs);
     const say = (text: string): void => {
       renew();
       this.#step('broken', text);
     };
-    const drillTarget = new DrillTarget({ system, client, context, rows, cut, ending, say });
+    const target = new DrillTarget({ ...this.#options, ending, say });
     this.#phase('breaking');
     const problems: string[] = [];
     try {
-      await Promise.race([whenAborted(ending), drill.run(drillTarget)]);
+      await Promise.race([whenAborted(ending), drill.run(target)]);
     } catch (error) {
       this.#stopped.throwIfAborted();
       problems.push(describeError(error));
     }
     this.#phase('healing');
     try {
-      await Promise.race([whenAborted(this.#stopped), drillTarget.heal()]);
+      await Promise.race([whenAborted(this.#stopped), target.heal()]);
       const { processes } = await client.list();
       const ejected = processes.filter(({ state }) => state === 'ejected').map(({ instance }) => instance);
       const others = ejected.length === 0 ? '' : ` but ${ejected.join(', ')}, ejected by hand`;
@@ -183,9 +177,9 @@ class RunningDrill {
   }
 
   /** If some instance could serve at all times, a fault must show as latency and not as an error. */
-  #answered(): readonly Check[] {
+  #errorCheck(): readonly Check[] {
     if (!this.#options.drill.isSpared) return [];
-    const { errors, firstErrors } = this.#tally;
+    const { errors, firstErrors } = this.#stats;
     const more = errors - firstErrors.length;
     const counterExample = more === 0 ? firstErrors : [...firstErrors, `and ${more} more`];
     return [{ name: 'no-errors', counterExample }];
@@ -193,9 +187,8 @@ class RunningDrill {
 
   async #judge(clients: Clients): Promise<readonly Check[]> {
     try {
-      const { ending } = this.#timeLimit(limits.checksMaxMs);
       const judged = clients.stop().then(() => clients.check());
-      const checks = await Promise.race([whenAborted(ending), judged]);
+      const checks = await this.#within(limits.checksMaxMs, judged);
       if (checks.length > 0) return checks;
       return [{ name: 'checks', notJudged: 'The clients have checked nothing.' }];
     } catch (error) {
@@ -207,13 +200,16 @@ class RunningDrill {
   /** Resolves to the clean-up's problems, so that they do not hide earlier findings. */
   async #cleanUp(clients: Clients): Promise<readonly Check[]> {
     try {
-      const { ending } = this.#timeLimit(limits.cleanUpMaxMs);
-      await Promise.race([whenAborted(ending), clients.cleanUp?.()]);
+      await this.#within(limits.cleanUpMaxMs, Promise.resolve(clients.cleanUp?.()));
       return [];
     } catch (error) {
       this.#stopped.throwIfAborted();
       return [{ name: 'clean-up', counterExample: [describeError(error)] }];
     }
+  }
+
+  #within<T>(maxMs: number, work: Promise<T>): Promise<T> {
+    return Promise.race([whenAborted(this.#timeLimit(maxMs).ending), work]);
   }
 
   /** `ending` is aborted with a descriptive error when the drill stops, or `maxMs` after the last `renew`. */
@@ -226,7 +222,7 @@ class RunningDrill {
 
   #report(checks: readonly Check[]): DrillReport {
     const { drill, system } = this.#options;
-    const { operations, errors, firstErrors, longestStallMs } = this.#tally;
+    const { operations, errors, firstErrors, longestStallMs } = this.#stats;
     return {
       drill: drill.name,
       summary: drill.summary,
@@ -241,7 +237,7 @@ class RunningDrill {
       longestStallMs: Math.round(longestStallMs),
       checks: checks.map(shortened),
       steps: this.#steps,
-      figures: this.#figures,
+      figures: this.#samples,
     };
   }
 
@@ -251,9 +247,9 @@ class RunningDrill {
 
   #measure(): void {
     const atS = this.#atS;
-    const figures = this.#tally.take(performance.now());
-    this.#figures.push({ atS, ...figures });
-    this.#tell({ type: 'figures', ...figures });
+    const sample = this.#stats.take(performance.now());
+    this.#samples.push({ atS, ...sample });
+    this.#emit({ type: 'figures', ...sample });
   }
 
   async #calm(): Promise<void> {
@@ -261,12 +257,12 @@ class RunningDrill {
   }
 
   #phase(phase: Phase): void {
-    this.#tell({ type: 'phase', phase });
+    this.#emit({ type: 'phase', phase });
   }
 
   #step(type: 'broken' | 'healed', text: string): void {
     this.#steps.push({ atS: this.#atS, type, text });
-    this.#tell({ type, text });
+    this.#emit({ type, text });
   }
 
   /** Records operator actions during the drill, since the system had to withstand them too. */
@@ -281,11 +277,11 @@ class RunningDrill {
     this.#steps.sort((one, other) => one.atS - other.atS);
   }
 
-  #tell(event: WithoutTime<DrillEvent>): void {
+  #emit(event: WithoutTime<DrillEvent>): void {
     const stamped = { atMs: Date.now(), ...event } as DrillEvent;
     this.#options.onEvent(stamped);
     // If `up` is gone, the drill has ended, which is reported elsewhere.
-    this.#told = this.#told.then(() => this.#options.client.drills.tell(stamped)).catch(() => {});
+    this.#sent = this.#sent.then(() => this.#options.client.drills.tell(stamped)).catch(() => {});
   }
 }
 

@@ -47,11 +47,7 @@ export async function startScenario(
   const { workload, invariant, externals, settleMs = simulateLimits.settleMs } = scenario as Scenario;
   if (externals !== undefined) unsupported('externals: they would call the real APIs')();
   const outcomes = new Outcomes(({ operation, startMs, error, isRefusal }) =>
-    context.record({
-      client: operation,
-      startMs,
-      error: isRefusal ? undefined : error,
-    }),
+    context.record({ client: operation, startMs, error: isRefusal ? undefined : error }),
   );
   const databases = await openDatabases(topology, context, databaseUrls);
   const { close, ...calls } = connectClient(

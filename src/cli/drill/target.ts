@@ -3,7 +3,7 @@ import type { Fault } from '../../foundation/host/index.ts';
 import { HoldfastError, keyHeader, must } from '../../foundation/std/index.ts';
 import type { Action, FaultPlan, ProcessList, ProcessRow } from '../../operations/control/index.ts';
 import type { CommandContext, ResolvedSystem } from '../../operations/topology/index.ts';
-import type { DrillClient } from '../up/driver/drill-client.ts';
+import type { DrillClient } from '../up/driver/control-client.ts';
 import { loopback } from '../up/options.ts';
 import { limits } from './limits.ts';
 
@@ -93,13 +93,19 @@ export class DrillTarget {
   /** Returns the leader's name. Throws `unavailable` if none is elected in time. */
   async leader(): Promise<string> {
     const find = must(this.system.drill?.leader, 'a system with a leader');
-    const lastMs = performance.now() + limits.leaderWaitMaxMs;
-    while (performance.now() < lastMs) {
-      const found = await find(this.#options.context);
-      if (found !== undefined) return found.name;
-      await this.pass(limits.pollMs);
-    }
+    const leader = await this.poll(() => find(this.#options.context), limits.leaderWaitMaxMs);
+    if (leader) return leader.name;
     throw new HoldfastError('unavailable', `${this.system.name} did not elect a leader in time.`);
+  }
+
+  /** Calls `find` until its result is truthy or the time is over, and returns the last result. */
+  async poll<T>(find: () => Promise<T>, waitMs: number, periodMs: number = limits.pollMs): Promise<T> {
+    const endMs = performance.now() + waitMs;
+    for (;;) {
+      const found = await find();
+      if (found || performance.now() > endMs) return found;
+      await this.pass(periodMs);
+    }
   }
 
   /** Applies an action to services or instances, as the command of that name does. Throws if it fails. */

@@ -14,21 +14,19 @@ export const transactionDrills: readonly Drill[] = [
     name: 'coordinator-kill',
     summary: 'kill -9 of the gateway between prepare and commit',
     ...common,
-    run: (drillTarget) => interrupt(drillTarget, () => kill(drillTarget, ['gateway'])),
+    run: (target) => interrupt(target, () => kill(target, ['gateway'])),
   },
   {
     name: 'participant-kill',
     summary: 'kill -9 of the participants that have voted',
     ...common,
-    run: (drillTarget) =>
-      interrupt(drillTarget, () => kill(drillTarget, participantsOf(drillTarget).slice(0, -1))),
+    run: (target) => interrupt(target, () => kill(target, participantsOf(target).slice(0, -1))),
   },
   {
     name: 'transaction-kill-all',
     summary: 'kill -9 of the gateway and all participants between prepare and commit',
     ...common,
-    run: (drillTarget) =>
-      interrupt(drillTarget, () => kill(drillTarget, ['gateway', ...participantsOf(drillTarget)])),
+    run: (target) => interrupt(target, () => kill(target, ['gateway', ...participantsOf(target)])),
   },
   {
     name: 'transaction-failover',
@@ -36,12 +34,12 @@ export const transactionDrills: readonly Drill[] = [
     ...common,
     engine: 'postgres',
     isFor: (system, topology) => hasTransactions(system) && needs('postgres').isFor(system, topology),
-    async run(drillTarget) {
-      const [primary = ''] = await waitFor(drillTarget, 'postgres', 'primary', (names) => names.length > 0);
+    async run(target) {
+      const [primary = ''] = await waitFor(target, 'postgres', 'primary', (names) => names.length > 0);
       const promotion = () =>
-        waitFor(drillTarget, 'postgres', 'primary', ([name = primary]) => name !== primary);
-      await interrupt(drillTarget, () => kill(drillTarget, [primary]), promotion);
-      await waitFor(drillTarget, 'postgres', 'replica', (names) => names.includes(primary));
+        waitFor(target, 'postgres', 'primary', ([name = primary]) => name !== primary);
+      await interrupt(target, () => kill(target, [primary]), promotion);
+      await waitFor(target, 'postgres', 'replica', (names) => names.includes(primary));
     },
   },
 ];
@@ -49,9 +47,9 @@ export const transactionDrills: readonly Drill[] = [
 const participantsOf = ({ system }: DrillTarget): readonly string[] =>
   must(system.drill?.transactions, 'a system with transactions').participants;
 
-async function kill(drillTarget: DrillTarget, names: readonly string[]): Promise<void> {
-  drillTarget.say(`killed: ${names.join(', ')}`);
-  await drillTarget.act('kill', names);
+async function kill(target: DrillTarget, names: readonly string[]): Promise<void> {
+  target.say(`killed: ${names.join(', ')}`);
+  await target.act('kill', names);
 }
 
 /**
@@ -59,56 +57,53 @@ async function kill(drillTarget: DrillTarget, names: readonly string[]): Promise
  * fault meanwhile. Throws if a lock from before the fault is still held 10 s after recovery.
  */
 async function interrupt(
-  drillTarget: DrillTarget,
+  target: DrillTarget,
   harm: () => Promise<void>,
   recovery?: () => Promise<unknown>,
 ): Promise<void> {
-  const participants = participantsOf(drillTarget);
+  const participants = participantsOf(target);
   const [voter = '', last = ''] = participants.slice(-2);
-  drillTarget.say(`hangs before its vote: ${last}`);
-  await drillTarget.act('pause', [last]);
+  target.say(`hangs before its vote: ${last}`);
+  await target.act('pause', [last]);
   const isPrepared = async (): Promise<boolean> =>
-    (await lockAgesMs(drillTarget, [voter])).some(
+    (await lockAgesMs(target, [voter])).some(
       (ageMs) => ageMs > limits.preparedMs && ageMs < limits.lockSampleMs,
     );
-  await within(drillTarget, isPrepared, `No transaction was prepared at ${voter}`);
+  await within(target, isPrepared, `No transaction was prepared at ${voter}`);
   await harm();
   const brokenAtMs = performance.now();
   // It is not paused any more if it was killed too.
-  await drillTarget.act('resume', [last]).catch(() => {});
+  await target.act('resume', [last]).catch(() => {});
   await recovery?.();
-  await drillTarget.heal();
+  await target.heal();
   const backAtMs = performance.now();
   // An instance reports no lock until its first sample.
-  await drillTarget.pass(limits.lockSampleMs);
+  await target.pass(limits.lockSampleMs);
   const isReleased = async (): Promise<boolean> => {
     const oldMs = performance.now() - brokenAtMs - limits.lockSampleMs;
-    return (await lockAgesMs(drillTarget, participants)).every((ageMs) => ageMs <= oldMs);
+    return (await lockAgesMs(target, participants)).every((ageMs) => ageMs <= oldMs);
   };
-  await within(drillTarget, isReleased, 'Prepared records were not released', backAtMs);
+  await within(target, isReleased, 'Prepared records were not released', backAtMs);
   const tookS = ((performance.now() - backAtMs) / 1_000).toFixed(1);
-  drillTarget.say(`released within ${tookS} s of the return: all prepared records`);
+  target.say(`released within ${tookS} s of the return: all prepared records`);
 }
 
 async function within(
-  drillTarget: DrillTarget,
+  target: DrillTarget,
   isDone: () => Promise<boolean>,
   problem: string,
   startMs = performance.now(),
 ): Promise<void> {
-  while (!(await isDone())) {
-    if (performance.now() - startMs > limits.releaseMaxMs)
-      throw new HoldfastError('deadline_exceeded', `${problem} within ${limits.releaseMaxMs / 1_000} s.`);
-    await drillTarget.pass(limits.pollMs);
-  }
+  if (await target.poll(isDone, startMs + limits.releaseMaxMs - performance.now())) return;
+  throw new HoldfastError('deadline_exceeded', `${problem} within ${limits.releaseMaxMs / 1_000} s.`);
 }
 
 /** Returns the age of the oldest lock as each instance last sampled it, or NaN if it reports none. */
-function lockAgesMs(drillTarget: DrillTarget, services: readonly string[]): Promise<number[]> {
-  const instances = drillTarget.instances.filter(({ service }) => services.includes(service));
+function lockAgesMs(target: DrillTarget, services: readonly string[]): Promise<number[]> {
+  const instances = target.instances.filter(({ service }) => services.includes(service));
   return Promise.all(
     instances.map(async (instance) => {
-      const metrics = await drillTarget.metricsOf(instance).catch(() => '');
+      const metrics = await target.metricsOf(instance).catch(() => '');
       return Number(/^holdfast_transactions_lock_age_seconds\S* (\S+)/m.exec(metrics)?.[1]) * 1_000;
     }),
   );

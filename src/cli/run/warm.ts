@@ -3,11 +3,10 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { HoldfastError } from '../../foundation/std/index.ts';
 import { fillPlaceholders, type LaunchSettings, type Topology } from '../../operations/topology/index.ts';
 import { limits } from '../limits.ts';
 import { launch } from '../up/driver/launch.ts';
-import { checkPorts } from '../up/driver/ports.ts';
+import { assignPorts } from '../up/driver/ports.ts';
 import { loopback } from '../up/options.ts';
 
 /**
@@ -19,10 +18,8 @@ export async function warmCompileCache(topology: Topology, workingFolder: string
     .flatMap(([first]) => first ?? [])
     .filter(({ program }) => program?.command === undefined)
     .map((spec) => ({ ...spec, port: 0 }));
-  const free = await checkPorts(loopback, firsts, undefined, 0);
-  if (!free.ok) throw new HoldfastError('unavailable', free.lines.join('\n'));
+  const placed = await assignPorts(loopback, firsts);
   const dataFolder = mkdtempSync(join(tmpdir(), 'holdfast-warm-'));
-  const placed = firsts.map((spec, index) => ({ ...spec, port: free.ports[index] ?? 0 }));
   const urlOf = (role: string): string[] =>
     placed.filter((spec) => spec.role === role).map(({ port }) => `http://${loopback}:${port}`);
   const key = randomBytes(16).toString('hex');
@@ -39,10 +36,7 @@ export async function warmCompileCache(topology: Topology, workingFolder: string
     const timer = setTimeout(() => child.kill('SIGKILL'), limits.databaseStartMs);
     const exited = once(child, 'exit');
     const ready = new Promise<void>((resolve) => {
-      child.on(
-        'message',
-        (news: { readonly state?: string } | null) => news?.state === 'ready' && resolve(),
-      );
+      child.on('message', (message) => Object(message).state === 'ready' && resolve());
     });
     await Promise.race([ready, exited]);
     const stop = (): Promise<unknown> => {

@@ -1,6 +1,6 @@
 import type { Server } from 'node:http';
+import { type DrillClient, drillClient } from '../up/driver/control-client.ts';
 import { startControlServer } from '../up/driver/control-server.ts';
-import { type DrillClient, drillClient } from '../up/driver/drill-client.ts';
 import { Drills, type DrillsOptions } from '../up/driver/drills.ts';
 import { Fleet } from '../up/driver/fleet.ts';
 import { Injector } from '../up/driver/injector.ts';

@@ -42,7 +42,7 @@ export async function prepareDevelopment(
     async watch(fleet, say, isStopping) {
       if (!watch) return;
       const { Watcher } = await import('./watch/watcher.ts');
-      new Watcher(fleet, { ...options, routes }, say, isStopping).start();
+      new Watcher(fleet, { ...options, routes, say, isStopping }).start();
     },
   };
 }

@@ -61,7 +61,7 @@ export function identityVariables({ topology, dataFolder }: UpOptions, name: str
   try {
     provideIdentity(folder, name, openAuthority(join(dataFolder, 'tls')), 0o600);
   } catch (error) {
-    throw error instanceof HoldfastError ? error : unwritable(dataFolder, error);
+    throw unwritable(dataFolder, error);
   }
   return {
     HOLDFAST_SERVICE_IDENTITY: 'on',

@@ -3,24 +3,28 @@ import { dirname } from 'node:path';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import {
   type Action,
+  ask,
   consoleTokenOf,
   type DownResponse,
   type ProcessEvent,
   type ProcessList,
+  urlOf,
 } from '../../operations/control/index.ts';
 import { enginesFolder } from '../../operations/engines/index.ts';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
 import { type LaunchSettings, telemetryVariables } from '../../operations/topology/index.ts';
 import { systemList } from '../drill/plan.ts';
+import { exitCodes, failure } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { processTable } from '../terminal/process-table.ts';
-import { duration, readyText, reportText, slowStartText } from './core/describe.ts';
+import { duration, readyText, reportText, slowStartText, stoppedText } from './core/describe.ts';
 import { proposals } from './core/proposals.ts';
 import { isStartNoise } from './core/start-noise.ts';
+import type { SupervisorReport } from './core/supervisor.ts';
 import type { Development } from './development.ts';
 import { actOnAll } from './driver/act.ts';
 import { type Controlled, startControlServer } from './driver/control-server.ts';
-import { type DataFolder, unwritable } from './driver/data-folder.ts';
+import { logsOf, unwritable } from './driver/data-folder.ts';
 import { runDemos } from './driver/demos.ts';
 import { startDrill } from './driver/drill-start.ts';
 import { Drills } from './driver/drills.ts';
@@ -30,7 +34,6 @@ import { Guard } from './driver/guard.ts';
 import { Injector } from './driver/injector.ts';
 import { Log } from './driver/log.ts';
 import { watchParents } from './driver/parents.ts';
-import { deregister } from './driver/registry-notice.ts';
 import { keepRunRecord, type RunRecord, writeRunRecord } from './driver/run-file.ts';
 import { onStopSignals, type StopSignal } from './driver/signals.ts';
 import { hostOf } from './network.ts';
@@ -53,98 +56,75 @@ export class Run {
   /** The table has been printed, so every later change is logged. */
   #shown = false;
   /** Not all were ready when the table was printed, so the suggested commands are still to be shown. */
-  #owesTries = false;
+  #areSuggestionsDue = false;
   /** The console's access token. */
   readonly #token: string;
-  /** The services' telemetry variables, which also apply to the log of `up`. */
-  readonly #telemetry: Readonly<Record<string, string | undefined>>;
-  readonly #clusterKey: string | undefined;
-  readonly #collector: string | undefined;
+  readonly #controlKey: string;
+  readonly #settings: LaunchSettings;
   #controlPort = 0;
   #events: readonly ProcessEvent[] = [];
 
-  constructor(options: UpOptions, folder: DataFolder, record: RunRecord, development: Development) {
+  constructor(options: UpOptions, controlKey: string, record: RunRecord, development: Development) {
+    const { topology, environment, broken, dataFolder } = options;
     const { specs } = development;
     this.#development = development;
     this.#options = options;
     this.#record = record;
-    const instances = specs.map(({ instance }) => instance);
-    this.#log = new Log(options.out, folder.logs, instances);
-    const addressesOf = (role: ProcessSpec['role']): string[] =>
-      specs.filter((spec) => spec.role === role).map(({ port }) => `http://${loopback}:${port}`);
-    const registries = addressesOf('registry');
-    const { topology, environment, broken } = options;
-    const controlKey = folder.clusterKey;
+    this.#controlKey = controlKey;
     this.#token = environment.CONSOLE_TOKEN || consoleTokenOf(controlKey);
+    const instances = specs.map(({ instance }) => instance);
+    this.#log = new Log(options.out, logsOf(dataFolder), instances);
+    const addressesOf = (role: ProcessSpec['role']): string[] =>
+      specs.filter((spec) => spec.role === role).map(urlOf);
     const refusal = faultsRefusal(options);
-    const settings: LaunchSettings = {
+    const clusterKey = environment.CLUSTER_KEY || controlKey;
+    this.#settings = {
       host: loopback,
-      registries,
+      registries: addressesOf('registry'),
       collector: addressesOf('collector')[0],
       console: () => ({ controlPort: this.#controlPort, controlKey, token: this.#token }),
-      clusterKey: environment.CLUSTER_KEY || folder.clusterKey,
+      clusterKey,
       faults: refusal === undefined,
       broken,
-      dataFolder: folder.path,
+      dataFolder,
       gateway: topology.gateway,
       workingFolder: dirname(options.configFile),
       environment,
     };
-    this.#collector = settings.collector;
-    this.#clusterKey = settings.clusterKey;
-    this.#telemetry = telemetryVariables(settings);
     this.#fleet = new Fleet(specs, {
-      launch: (spec) => development.launch(spec, { ...settings, host: hostOf(spec, topology.network) }),
-      heard: ({ spec }, lines) => this.#log.lines(spec.instance, lines, this.#toShow(lines)),
-      report: ({ spec }, report, reason) => {
-        // Only the first exit of a crash loop is recorded.
-        if (report.kind === 'ended' && !report.exit.asked && report.againInMs === limits.backoffFirstMs)
-          this.#remember('died', `${spec.instance} crashed and was restarted`);
-        if (report.kind === 'ready' && !this.#shown && report.restarts === 0) return;
-        const isTrouble =
-          report.kind === 'drain-timeout' || (report.kind === 'ended' && !report.exit.asked);
-        this.#log.own(reportText(spec.instance, report, reason), spec, isTrouble ? 'warn' : 'info');
-        if (this.#owesTries && this.#fleet.rows().every(({ state }) => state === 'ready'))
-          this.#showTries();
-      },
-      born: (pid) => this.#guard.add(pid),
-      gone: (pid) => this.#guard.remove(pid),
-      deregister: ({ spec }, incarnation) => {
-        if (spec.role === 'registry') return;
-        for (const registry of registries) {
-          deregister(registry, settings.clusterKey, {
-            service: spec.service,
-            id: spec.instance,
-            incarnation,
-          });
-        }
-      },
+      guard: this.#guard,
+      launch: (spec) =>
+        development.launch(spec, { ...this.#settings, host: hostOf(spec, topology.network) }),
+      onOutput: ({ instance }, lines) => this.#log.lines(instance, lines, this.#toShow(lines)),
+      report: (spec, report, reason) => this.#report(spec, report, reason),
+      deregister: (spec, incarnation) => this.#deregister(spec, incarnation),
     });
-    this.#ejector = new Ejector(settings.clusterKey);
+    this.#ejector = new Ejector(clusterKey);
+    const injector = new Injector(clusterKey);
     this.#drills = new Drills({
       fleet: this.#fleet,
-      injector: new Injector(settings.clusterKey),
+      injector,
       refusal,
       say: (text) => this.#log.own(text),
     });
   }
 
   /** Resolves to the exit code when everything has stopped. */
-  async run(controlKey: string): Promise<number> {
+  async run(): Promise<number> {
     const { environment } = this.#options;
     const unwatchSignals = onStopSignals(
       environment,
       (signal) => this.#signalled(signal),
       () => this.#kill(),
     );
-    const unwatchParents = watchParents(environment, () => {
-      this.#stop('What started this is gone: stopping.');
-    });
+    const unwatchParents = watchParents(environment, () =>
+      this.#stop('What started this is gone: stopping.'),
+    );
     const { members } = this.#fleet;
     this.#log.own(`Starting ${members.map(({ spec }) => spec.instance).join(', ')}.`);
     this.#guard.start();
     const started = this.#fleet.start();
-    const closeControl = await this.#control(controlKey);
+    const closeControl = await this.#control();
     await Promise.race([started, this.#stopped.promise]);
     if (!this.#draining && this.#isOnlySlow()) {
       this.#log.own(slowStartText(this.#fleet.rows(), performance.now()));
@@ -152,7 +132,7 @@ export class Run {
     }
     if (!this.#draining) {
       this.#showTable();
-      this.#log.export(this.#telemetry);
+      this.#log.export(telemetryVariables(this.#settings));
       await this.#development.watch(
         this.#fleet,
         (text) => this.#log.own(text),
@@ -167,20 +147,45 @@ export class Run {
     closeControl();
     this.#guard.stop();
     await this.#log.close();
-    if (this.#killed) return 130;
-    return this.#failed ? 1 : 0;
+    if (this.#killed) return exitCodes.interrupted;
+    return this.#failed ? exitCodes.failed : exitCodes.fine;
+  }
+
+  #report(spec: ProcessSpec, report: SupervisorReport, reason: string | undefined): void {
+    const isCrash = report.kind === 'ended' && !report.exit.asked;
+    // Only the first exit of a crash loop is recorded.
+    if (isCrash && report.againInMs === limits.backoffFirstMs)
+      this.#remember('died', `${spec.instance} crashed and was restarted`);
+    if (report.kind === 'ready' && !this.#shown && report.restarts === 0) return;
+    const level = isCrash || report.kind === 'drain-timeout' ? 'warn' : 'info';
+    this.#log.own(reportText(spec.instance, report, reason), spec, level);
+    if (this.#areSuggestionsDue && this.#fleet.rows().every(({ state }) => state === 'ready'))
+      this.#showSuggestions();
+  }
+
+  /**
+   * Lets callers learn of a crash within milliseconds instead of when the lease expires. This is best effort:
+   * if the registry does not respond, the lease still expires.
+   */
+  #deregister({ role, service, instance }: ProcessSpec, incarnation: string): void {
+    const port = this.#fleet.registry?.spec.port;
+    if (port === undefined || role === 'registry') return;
+    const query = `incarnation=${encodeURIComponent(incarnation)}`;
+    const path = `/v1/services/${service}/instances/${instance}?${query}`;
+    const key = this.#settings.clusterKey;
+    ask({ port, key, path, method: 'DELETE', waitMs: limits.registryNoticeMaxMs }).catch(() => {});
   }
 
   /** Before the table, only the lines that need attention are shown. The log files get all. */
   #toShow(lines: readonly string[]): readonly string[] {
     const { verbose, out } = this.#options;
     if (this.#shown || this.#draining || verbose) return lines;
-    const options = { collector: this.#collector, keepsPort: !out.terminal };
+    const options = { collector: this.#settings.collector, keepsPort: !out.terminal };
     return lines.filter((line) => !isStartNoise(line, options));
   }
 
   /** Opens the control server after the first process is spawned. No client needs it earlier. */
-  async #control(key: string): Promise<() => void> {
+  async #control(): Promise<() => void> {
     const controlled: Controlled = {
       list: () => this.#list(),
       act: async ({ action, names }, who) => {
@@ -188,11 +193,9 @@ export class Run {
         const chosen = this.#fleet.named(names);
         for (const { spec } of chosen) checkEngineAction(spec, action);
         if (who === 'operator') this.#remember('action', `${action} ${names.join(' ')}`);
-        const all = this.#fleet.members;
         if (action === 'eject' || action === 'restore')
-          return { results: await this.#ejector.act(chosen, action, all) };
-        const registry = all.find(({ spec }) => spec.role === 'registry');
-        return { results: await actOnAll(chosen, action, registry) };
+          return { results: await this.#ejector.act(chosen, action, this.#fleet) };
+        return { results: await actOnAll(chosen, action, this.#fleet.registry) };
       },
       down: () => {
         this.#stop('Stopping (holdfast down).');
@@ -206,7 +209,7 @@ export class Run {
       },
     };
     try {
-      const { server, port } = await startControlServer(key, controlled);
+      const { server, port } = await startControlServer(this.#controlKey, controlled);
       this.#controlPort = port;
       const withdraw = this.#publish({ ...this.#record, port });
       return () => {
@@ -250,7 +253,7 @@ export class Run {
   }
 
   #consoleAddress(): string | null {
-    const spec = this.#fleet.members.find((member) => member.spec.role === 'console')?.spec;
+    const spec = this.#development.specs.find(({ role }) => role === 'console');
     return spec === undefined ? null : `http://localhost:${spec.port}/?token=${this.#token}`;
   }
 
@@ -266,32 +269,28 @@ export class Run {
     const { out } = this.#options;
     const rows = this.#fleet.rows();
     out.line();
-    const options = { detailed: false, wallMs: Date.now(), indent: '  ' };
-    for (const line of processTable(out, rows, options)) out.line(line);
+    out.lines(processTable(out, rows, { detailed: false, wallMs: Date.now(), indent: '  ' }));
     const missing = rows.filter(({ state }) => state !== 'ready').map(({ instance }) => instance);
-    this.#owesTries = missing.length > 0;
-    if (!this.#owesTries) {
-      this.#showTries();
-      return;
-    }
-    out.line();
-    out.line(`${readyText(rows, performance.now())}. See: npx holdfast logs ${missing.join(' ')}`);
-    this.#showWays();
+    this.#areSuggestionsDue = missing.length > 0;
+    if (this.#areSuggestionsDue) {
+      out.lines(['', `${readyText(rows, performance.now())}. See: npx holdfast logs ${missing.join(' ')}`]);
+      this.#showNextSteps();
+    } else this.#showSuggestions();
   }
 
   /** Prints the suggested commands, once all processes are ready. */
-  #showTries(): void {
-    this.#owesTries = false;
+  #showSuggestions(): void {
+    this.#areSuggestionsDue = false;
     const { out, demo } = this.#options;
     out.line();
     out.line(`All ${this.#fleet.members.length} are ready after ${duration(performance.now())}. Try:`);
-    for (const line of this.#tries()) out.exact(`  ${line}`);
-    this.#showWays();
+    for (const line of this.#suggestions()) out.exact(`  ${line}`);
+    this.#showNextSteps();
     if (demo) void this.#runDemos();
   }
 
   /** Prints the next steps. */
-  #showWays(): void {
+  #showNextSteps(): void {
     const { out } = this.#options;
     const address = this.#consoleAddress();
     if (address !== null) out.line(`See it all: ${address}`);
@@ -301,16 +300,16 @@ export class Run {
   }
 
   #runDemos(): Promise<void> {
-    const specs = this.#fleet.members.map(({ spec }) => spec);
+    const { specs } = this.#development;
     const { topology, dataFolder, engines } = this.#options;
     return runDemos(topology.systems, {
       // The engines start empty, regardless of earlier runs without them.
       dataFolder: engines ? enginesFolder(dataFolder) : dataFolder,
-      clusterKey: this.#clusterKey,
+      clusterKey: this.#settings.clusterKey,
       addressOf(service) {
         const spec = specs.find((each) => each.service === service);
         if (spec === undefined) throw new HoldfastError('not_found', `There is no ${service} here.`);
-        return `http://${loopback}:${spec.port}`;
+        return urlOf(spec);
       },
       print: (line) => this.#log.own(line),
       isStopping: () => this.#draining,
@@ -318,13 +317,11 @@ export class Run {
   }
 
   /** Returns the commands that the systems suggest, or else one for a route of the gateway. */
-  #tries(): string[] {
+  #suggestions(): string[] {
     const { systems, gateway } = this.#options.topology;
-    const specs = this.#fleet.members.map(({ spec }) => spec);
-    const proposed = proposals(
-      systems.flatMap((system) => system.try),
-      specs,
-    );
+    const { specs } = this.#development;
+    const written = systems.flatMap((system) => system.try);
+    const proposed = proposals(written, specs);
     if (proposed.length > 0) return proposed;
     const prefixes = gateway.routes.flatMap(({ prefix }) => prefix ?? []);
     const route = prefixes.slice(0, 1).map((prefix) => `curl {gateway}${prefix}/health`);
@@ -359,9 +356,9 @@ export class Run {
     const startedMs = performance.now();
     const alive = this.#fleet.rows().filter(({ pid }) => pid !== null).length;
     void this.#fleet.drain().then(() => {
-      const tookMs = performance.now() - startedMs;
-      if (!this.#killed) this.#log.own(`Stopped ${count(alive)} in ${duration(tookMs)}.`);
-      this.#stopped.resolve({ stopped: alive, tookMs });
+      const done = { stopped: alive, tookMs: performance.now() - startedMs };
+      if (!this.#killed) this.#log.own(stoppedText(done));
+      this.#stopped.resolve(done);
     });
   }
 
@@ -380,14 +377,6 @@ export class Run {
 function checkEngineAction({ role, service, instance }: ProcessSpec, action: Action): void {
   if (role !== 'engine') return;
   // SIGSTOP would freeze Patroni only: every PostgreSQL process leads a process group of its own.
-  if (action === 'eject' || action === 'restore' || (action === 'pause' && service === 'postgres')) {
-    throw new HoldfastError(
-      'failed_precondition',
-      `${action} does not work on ${instance}: use stop or kill.`,
-    );
-  }
-}
-
-function count(processes: number): string {
-  return processes === 1 ? '1 process' : `${processes} processes`;
+  if (action === 'eject' || action === 'restore' || (action === 'pause' && service === 'postgres'))
+    throw failure(`${action} does not work on ${instance}: use stop or kill.`);
 }

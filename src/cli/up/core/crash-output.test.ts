@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { CrashOutput } from './crash-output.ts';
 
 const reason = (lines: readonly string[], error = true): string | undefined => {
-  const words = new CrashOutput();
-  for (const line of lines) words.heard(line, error);
-  return words.reason();
+  const output = new CrashOutput();
+  for (const line of lines) output.add(line, error);
+  return output.reason();
 };
 
 describe('CrashOutput', () => {
@@ -60,9 +60,9 @@ describe('CrashOutput', () => {
   });
 
   it('prefers standard error over standard output', () => {
-    const words = new CrashOutput();
-    words.heard('cannot go on', true);
-    words.heard('bye', false);
-    expect(words.reason()).toBe('cannot go on');
+    const output = new CrashOutput();
+    output.add('cannot go on', true);
+    output.add('bye', false);
+    expect(output.reason()).toBe('cannot go on');
   });
 });

@@ -10,7 +10,7 @@ export class CrashOutput {
   readonly #lines: { readonly text: string; readonly error: boolean }[] = [];
 
   /** `error`: it came from standard error. */
-  heard(text: string, error: boolean): void {
+  add(text: string, error: boolean): void {
     if (text.trim() === '') return;
     this.#lines.push({ text, error });
     if (this.#lines.length > limits.lastLinesMax) this.#lines.shift();

@@ -22,7 +22,7 @@ function transcript(lines: string): void {
 function eventOf(atMs: number, text: string): SupervisorEvent {
   const [kind, ...rest] = text.split(' ');
   if (kind === 'spawned') return { kind, atMs, pid: Number(rest[0]) };
-  if (kind === 'said') return { kind, atMs, state: rest[0] as 'ready', incarnation: rest[1] };
+  if (kind === 'status') return { kind, atMs, state: rest[0] as 'ready', incarnation: rest[1] };
   if (kind === 'exited') {
     const code = Number(rest[0]);
     return Number.isNaN(code)
@@ -54,10 +54,10 @@ describe('Supervisor', () => {
     transcript(`
       0 start -> no timer, spawn [starting]
       1 spawned 7 -> [starting]
-      90 said ready i1 -> "ready" [ready]
+      90 status ready i1 -> "ready" [ready]
       100 start -> [ready]
       200 stop -> SIGTERM, timer 12000 [draining]
-      201 said draining i1 -> [draining]
+      201 status draining i1 -> [draining]
       202 stop -> [draining]
       250 exited 0 -> no timer, deregister i1, "stopped" [stopped]
       251 stop -> no timer [stopped]
@@ -93,7 +93,7 @@ describe('Supervisor', () => {
     transcript(`
       0 start -> no timer, spawn [starting]
       1 spawned 7 -> [starting]
-      90 said ready i1 -> "ready" [ready]
+      90 status ready i1 -> "ready" [ready]
       100 kill -> SIGKILL [ready]
       101 exited SIGKILL -> deregister i1, "ended", timer 50 [backing-off]
       110 kill -> [backing-off]
@@ -112,7 +112,7 @@ describe('Supervisor', () => {
       2 resume -> [starting]
       3 pause -> SIGSTOP [paused]
       4 pause -> [paused]
-      5 said ready i1 -> "ready" [paused]
+      5 status ready i1 -> "ready" [paused]
       6 resume -> SIGCONT [ready]
       7 pause -> SIGSTOP [paused]
       8 exited SIGKILL -> deregister i1, "ended", timer 50 [backing-off]
@@ -170,12 +170,12 @@ describe('Supervisor', () => {
     transcript(`
       0 start -> no timer, spawn [starting]
       1 spawned 7 -> [starting]
-      2 said ready i1 -> "ready" [ready]
-      3 said draining i1 -> timer 12000 [draining]
+      2 status ready i1 -> "ready" [ready]
+      3 status draining i1 -> timer 12000 [draining]
       4 exited 0 -> no timer, deregister i1, "ended", timer 50 [backing-off]
       54 timer -> spawn [starting]
       55 spawned 8 -> [starting]
-      56 said draining i2 -> timer 12000 [draining]
+      56 status draining i2 -> timer 12000 [draining]
       57 stop -> [draining]
       58 exited 0 -> no timer, deregister i2, "stopped" [stopped]
     `);
@@ -185,10 +185,10 @@ describe('Supervisor', () => {
     transcript(`
       0 start -> no timer, spawn [starting]
       1 spawned 7 -> [starting]
-      2 said ready i1 -> "ready" [ready]
-      3 said ejected i1 -> [ejected]
-      4 said ready i1 -> [ready]
-      5 said ejected i1 -> [ejected]
+      2 status ready i1 -> "ready" [ready]
+      3 status ejected i1 -> [ejected]
+      4 status ready i1 -> [ready]
+      5 status ejected i1 -> [ejected]
       6 exited SIGKILL -> deregister i1, "ended", timer 50 [backing-off]
       56 timer -> spawn [starting]
     `);
@@ -214,20 +214,20 @@ describe('Supervisor', () => {
     };
     expect(knownAfter({ kind: 'start', atMs: 0 })).toBe(false);
     expect(knownAfter({ kind: 'spawned', atMs: 1, pid: 7 })).toBe(false);
-    expect(knownAfter({ kind: 'said', atMs: 2, state: 'ready', listed: false })).toBe(false);
-    expect(supervisor.step({ kind: 'said', atMs: 3, state: 'ready', listed: true })).toEqual([]);
+    expect(knownAfter({ kind: 'status', atMs: 2, state: 'ready', listed: false })).toBe(false);
+    expect(supervisor.step({ kind: 'status', atMs: 3, state: 'ready', listed: true })).toEqual([]);
     expect(supervisor.view().known).toBe(true);
     expect(knownAfter({ kind: 'restart', atMs: 4 })).toBe(false);
     expect(knownAfter({ kind: 'exited', atMs: 5, code: 0, signal: null })).toBe(false);
     expect(knownAfter({ kind: 'spawned', atMs: 6, pid: 8 })).toBe(false);
-    expect(knownAfter({ kind: 'said', atMs: 7, state: 'ready' })).toBe(true);
+    expect(knownAfter({ kind: 'status', atMs: 7, state: 'ready' })).toBe(true);
   });
 
   it('reports the restart count and the time of the last state change', () => {
     const supervisor = new Supervisor();
     supervisor.step({ kind: 'start', atMs: 5 });
     supervisor.step({ kind: 'spawned', atMs: 6, pid: 7 });
-    supervisor.step({ kind: 'said', atMs: 9, state: 'starting' });
+    supervisor.step({ kind: 'status', atMs: 9, state: 'starting' });
     expect(supervisor.view()).toMatchObject({
       state: 'starting',
       sinceMs: 5,
@@ -292,7 +292,7 @@ function keepsInvariants(kinds: readonly string[]): void {
       armed = false;
       give({ kind, atMs: 0 });
     } else if (kind === 'ready' || kind === 'draining') {
-      if (alive) give({ kind: 'said', atMs: 0, state: kind });
+      if (alive) give({ kind: 'status', atMs: 0, state: kind });
     } else give({ kind, atMs: 0 } as SupervisorEvent);
   }
   // From any state, `end` must stop the process.
@@ -308,16 +308,16 @@ it('reports a process as ready after a crash only once it outlives its predecess
   transcript(`
     0 start -> no timer, spawn [starting]
     1 spawned 7 -> [starting]
-    100 said ready -> "ready" [ready]
+    100 status ready -> "ready" [ready]
     300 exited 1 -> "ended", timer 50 [backing-off]
     350 timer -> spawn [starting]
     351 spawned 8 -> [starting]
-    450 said ready -> timer 1200 [starting]
-    460 said ready -> [starting]
+    450 status ready -> timer 1200 [starting]
+    460 status ready -> [starting]
     650 exited 1 -> no timer, "ended", timer 100 [backing-off]
     750 timer -> spawn [starting]
     751 spawned 9 -> [starting]
-    850 said ready -> timer 1200 [starting]
+    850 status ready -> timer 1200 [starting]
     2050 timer -> "ready" [ready]
   `);
 });

@@ -16,7 +16,7 @@ export type SupervisorEvent = { readonly atMs: number } & (
   | { readonly kind: 'spawned'; readonly pid: number }
   | { readonly kind: 'spawn-failed' }
   /** The status that the process reported over its IPC channel. */
-  | ({ readonly kind: 'said' } & StatusReport)
+  | ({ readonly kind: 'status' } & StatusReport)
   | { readonly kind: 'exited'; readonly code: number | null; readonly signal: string | null }
   | { readonly kind: 'timer' }
 );
@@ -91,8 +91,8 @@ interface Incarnation {
 export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
   /** Whether the process should run once the current transition is over. */
   #wanted = false;
-  #life: Incarnation | undefined;
-  #lives = 0;
+  #current: Incarnation | undefined;
+  #incarnations = 0;
   #failures = 0;
   #sinceMs = 0;
   /** How long the next incarnation must stay ready to pass probation, or 0 if there was no crash. */
@@ -103,9 +103,9 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     return {
       state: this.#state(),
       sinceMs: this.#sinceMs,
-      pid: this.#life?.pid,
-      known: this.#state() === 'ready' && this.#life?.listed !== false,
-      restarts: Math.max(0, this.#lives - 1),
+      pid: this.#current?.pid,
+      known: this.#state() === 'ready' && this.#current?.listed !== false,
+      restarts: Math.max(0, this.#incarnations - 1),
       failures: this.#failures,
       lastExit: this.#lastExit,
     };
@@ -119,11 +119,11 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
   }
 
   #state(): ProcessState {
-    const life = this.#life;
-    if (life === undefined) return this.#wanted ? 'backing-off' : 'stopped';
-    if (life.draining) return 'draining';
-    if (life.paused) return 'paused';
-    return life.onProbation ? 'starting' : life.reported;
+    const current = this.#current;
+    if (current === undefined) return this.#wanted ? 'backing-off' : 'stopped';
+    if (current.draining) return 'draining';
+    if (current.paused) return 'paused';
+    return current.onProbation ? 'starting' : current.reported;
   }
 
   #apply(event: SupervisorEvent): SupervisorEffect[] {
@@ -134,28 +134,28 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
         this.#wanted = false;
         return this.#drain();
       case 'restart':
-        if (this.#life === undefined) return this.#start(event.atMs);
+        if (this.#current === undefined) return this.#start(event.atMs);
         this.#wanted = true;
         return this.#drain();
       case 'kill':
         return this.#kill();
       case 'end':
         this.#wanted = false;
-        return this.#life === undefined ? [{ kind: 'cancel-timer' }] : this.#kill();
+        return this.#current === undefined ? [{ kind: 'cancel-timer' }] : this.#kill();
       case 'pause':
-        if (this.#life === undefined || this.#life.draining || this.#life.paused) return [];
-        this.#life.paused = true;
+        if (this.#current === undefined || this.#current.draining || this.#current.paused) return [];
+        this.#current.paused = true;
         return [{ kind: 'signal', signal: 'SIGSTOP' }];
       case 'resume':
-        if (this.#life?.paused !== true) return [];
-        this.#life.paused = false;
+        if (this.#current?.paused !== true) return [];
+        this.#current.paused = false;
         return [{ kind: 'signal', signal: 'SIGCONT' }];
       case 'spawned':
-        must(this.#life, 'a life that was spawned').pid = event.pid;
+        must(this.#current, 'an incarnation that was spawned').pid = event.pid;
         return [];
       case 'spawn-failed':
         return this.#ended(event.atMs, null, null);
-      case 'said':
+      case 'status':
         return this.#reported(event.atMs, event);
       case 'exited':
         return this.#ended(event.atMs, event.code, event.signal);
@@ -169,14 +169,14 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
   #start(atMs: number): SupervisorEffect[] {
     this.#wanted = true;
     // A draining incarnation exits first, and `#ended` starts the next.
-    if (this.#life !== undefined) return [];
+    if (this.#current !== undefined) return [];
     this.#failures = 0;
     return [{ kind: 'cancel-timer' }, ...this.#spawn(atMs)];
   }
 
   #spawn(atMs: number): SupervisorEffect[] {
-    this.#lives++;
-    this.#life = {
+    this.#incarnations++;
+    this.#current = {
       pid: undefined,
       startedMs: atMs,
       reported: 'starting',
@@ -192,96 +192,102 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
   }
 
   #drain(): SupervisorEffect[] {
-    const life = this.#life;
-    if (life === undefined) return [{ kind: 'cancel-timer' }];
-    life.asked = true;
+    const current = this.#current;
+    if (current === undefined) return [{ kind: 'cancel-timer' }];
+    current.asked = true;
     // A second SIGTERM would abort its requests in flight.
-    if (life.draining) return [];
-    life.draining = true;
+    if (current.draining) return [];
+    current.draining = true;
     const effects: SupervisorEffect[] = [
       { kind: 'signal', signal: 'SIGTERM' },
       { kind: 'set-timer', delayMs: limits.drainMaxMs },
     ];
     // A paused process handles SIGTERM only after it is resumed.
-    if (life.paused) effects.unshift({ kind: 'signal', signal: 'SIGCONT' });
-    life.paused = false;
+    if (current.paused) effects.unshift({ kind: 'signal', signal: 'SIGCONT' });
+    current.paused = false;
     return effects;
   }
 
   #kill(): SupervisorEffect[] {
-    if (this.#life === undefined) return [];
-    this.#life.asked = true;
+    if (this.#current === undefined) return [];
+    this.#current.asked = true;
     return [{ kind: 'signal', signal: 'SIGKILL' }];
   }
 
   #reported(atMs: number, { state, incarnation, listed }: StatusReport): SupervisorEffect[] {
-    const life = this.#life;
-    if (life === undefined) return [];
-    const newlyReady = state === 'ready' && life.reported === 'starting';
-    life.reported = state;
-    life.incarnation = incarnation ?? life.incarnation;
-    life.listed = listed;
-    if (state === 'draining' && !life.draining) {
+    const current = this.#current;
+    if (current === undefined) return [];
+    const newlyReady = state === 'ready' && current.reported === 'starting';
+    current.reported = state;
+    current.incarnation = incarnation ?? current.incarnation;
+    current.listed = listed;
+    if (state === 'draining' && !current.draining) {
       // Another process signalled it. It gets the same drain timeout as if the supervisor had.
-      life.draining = true;
+      current.draining = true;
       return [{ kind: 'set-timer', delayMs: limits.drainMaxMs }];
     }
     if (!newlyReady) return [];
-    const isFirst = life.readyMs === undefined;
-    life.readyMs ??= atMs;
-    life.onProbation ||= isFirst && !life.draining && this.#failures > 0 && this.#probationMs > 0;
-    if (!life.onProbation) return this.#reportReady(life, atMs);
+    const isFirst = current.readyMs === undefined;
+    current.readyMs ??= atMs;
+    current.onProbation ||= isFirst && !current.draining && this.#failures > 0 && this.#probationMs > 0;
+    if (!current.onProbation) return this.#reportReady(current, atMs);
     return isFirst ? [{ kind: 'set-timer', delayMs: this.#probationMs }] : [];
   }
 
   #reportReady({ pid, startedMs }: Incarnation, atMs: number): SupervisorEffect[] {
     if (pid === undefined) return [];
-    const report = { kind: 'ready', pid, restarts: this.#lives - 1, tookMs: atMs - startedMs } as const;
+    const report = {
+      kind: 'ready',
+      pid,
+      restarts: this.#incarnations - 1,
+      tookMs: atMs - startedMs,
+    } as const;
     return [{ kind: 'report', report }];
   }
 
   #ended(atMs: number, code: number | null, signal: string | null): SupervisorEffect[] {
-    const life = must(this.#life, 'a life that ended');
-    this.#life = undefined;
-    const exit: Exit = { pid: life.pid, code, signal, asked: life.asked };
+    const current = must(this.#current, 'an incarnation that ended');
+    this.#current = undefined;
+    const exit: Exit = { pid: current.pid, code, signal, asked: current.asked };
     this.#lastExit = exit;
     const effects: SupervisorEffect[] = [];
-    if (life.draining || life.onProbation) effects.push({ kind: 'cancel-timer' });
+    if (current.draining || current.onProbation) effects.push({ kind: 'cancel-timer' });
     // SIGKILL comes from outside, and says nothing about the program.
-    const servedMs = life.readyMs === undefined || signal === 'SIGKILL' ? undefined : atMs - life.readyMs;
-    const isCrash = servedMs !== undefined && atMs - life.startedMs < limits.steadyMs;
+    const servedMs =
+      current.readyMs === undefined || signal === 'SIGKILL' ? undefined : atMs - current.readyMs;
+    const isCrash = servedMs !== undefined && atMs - current.startedMs < limits.steadyMs;
     this.#probationMs = isCrash ? servedMs + limits.probationMarginMs : 0;
-    if (life.incarnation !== undefined) {
-      effects.push({ kind: 'deregister', incarnation: life.incarnation });
+    if (current.incarnation !== undefined) {
+      effects.push({ kind: 'deregister', incarnation: current.incarnation });
     }
     if (!this.#wanted) {
       this.#failures = 0;
       return [...effects, { kind: 'report', report: { kind: 'stopped', exit } }];
     }
-    if (life.asked) this.#failures = 0;
-    if (life.asked && life.draining) {
+    if (current.asked) this.#failures = 0;
+    if (current.asked && current.draining) {
       return [
         ...effects,
         { kind: 'report', report: { kind: 'ended', exit, againInMs: 0 } },
         ...this.#spawn(atMs),
       ];
     }
-    if (atMs - life.startedMs >= limits.steadyMs) this.#failures = 0;
+    if (atMs - current.startedMs >= limits.steadyMs) this.#failures = 0;
     const againInMs = Math.min(limits.backoffFirstMs * 2 ** this.#failures, limits.backoffMaxMs);
-    if (!life.asked) this.#failures++;
+    if (!current.asked) this.#failures++;
     effects.push({ kind: 'report', report: { kind: 'ended', exit, againInMs } });
     effects.push({ kind: 'set-timer', delayMs: againInMs });
     return effects;
   }
 
   #timer(atMs: number): SupervisorEffect[] {
-    if (this.#life === undefined) return this.#wanted ? this.#spawn(atMs) : [];
-    if (!this.#life.draining) {
-      if (!this.#life.onProbation) return [];
-      this.#life.onProbation = false;
-      return this.#reportReady(this.#life, atMs);
+    if (this.#current === undefined) return this.#wanted ? this.#spawn(atMs) : [];
+    if (!this.#current.draining) {
+      if (!this.#current.onProbation) return [];
+      this.#current.onProbation = false;
+      return this.#reportReady(this.#current, atMs);
     }
-    this.#life.asked = true;
+    this.#current.asked = true;
     return [
       { kind: 'report', report: { kind: 'drain-timeout', afterMs: limits.drainMaxMs } },
       { kind: 'signal', signal: 'SIGKILL' },

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises';
 import { unreachable } from '../../../foundation/std/index.ts';
 import type { Action, ActResult } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
@@ -18,19 +19,18 @@ export async function actOnAll(
   if (action !== 'restart') return Promise.all(members.map((member) => act(member, action, registry)));
   const results: ActResult[] = [];
   for (const [index, member] of members.entries()) {
+    const { instance, service } = member.spec;
     const failed = results.find(({ ok }) => !ok);
-    if (failed !== undefined) {
-      const { instance } = member.spec;
+    if (failed === undefined) {
+      if (members[index - 1]?.spec.service === service) await setTimeout(limits.watchPropagationMs);
+      results.push(await act(member, action, registry));
+    } else {
       results.push({
         instance,
         ok: false,
         text: `${instance} is left alone, because of ${failed.instance}.`,
       });
-      continue;
     }
-    if (members[index - 1]?.spec.service === member.spec.service)
-      await new Promise((resolve) => setTimeout(resolve, limits.watchPropagationMs));
-    results.push(await act(member, action, registry));
   }
   return results;
 }
@@ -45,7 +45,7 @@ async function act(
   const before = member.view;
   const refused = refusal(instance, action, before);
   if (refused !== undefined) return refused;
-  const done = (text: string): ActResult => ({ instance, ok: true, text });
+  const done = (text: string, undo?: string): ActResult => ({ instance, ok: true, text, undo });
   member.send(action);
   switch (action) {
     case 'stop': {
@@ -56,19 +56,13 @@ async function act(
     case 'start':
     case 'restart':
       return started(member, action === 'restart' ? 'runs again' : 'runs', before.pid, registry);
-    case 'kill':
-      if (!(await member.until(({ pid }) => pid !== before.pid, limits.killWaitMaxMs)))
-        return interrupted(member);
-      return done(
-        member.view.state === 'stopped'
-          ? `${instance} was killed (pid ${before.pid}).`
-          : `${instance} was killed (pid ${before.pid}) and is started again.`,
-      );
+    case 'kill': {
+      const killed = await member.until(({ pid }) => pid !== before.pid, limits.killWaitMaxMs);
+      const again = member.view.state === 'stopped' ? '' : ' and is started again';
+      return killed ? done(`${instance} was killed (pid ${before.pid})${again}.`) : interrupted(member);
+    }
     case 'pause':
-      return {
-        ...done(`${instance} is paused (pid ${before.pid}).`),
-        undo: `npx holdfast resume ${instance}`,
-      };
+      return done(`${instance} is paused (pid ${before.pid}).`, `npx holdfast resume ${instance}`);
     case 'resume':
       return done(`${instance} goes on (pid ${before.pid}).`);
     default:

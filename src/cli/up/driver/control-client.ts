@@ -1,18 +1,23 @@
+import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
   type ActRequest,
   type ActResponse,
   ask,
   type DownResponse,
+  type DrillEvent,
+  type DrillRequest,
+  type FaultPlan,
+  type HealResponse,
   isRefused,
+  openResponse,
   type ProcessList,
   paths,
+  type StopResponse,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { joinCluster } from '../network.ts';
-import { actWaitMs } from './act-wait.ts';
 import { clusterKeyFile, readClusterKey } from './data-folder.ts';
-import { type DrillClient, drillClient } from './drill-client.ts';
 import { isAlive, type RunRecord, readRunFile } from './run-file.ts';
 
 /** The client of a running `up`. */
@@ -22,6 +27,24 @@ export interface ControlClient {
   act(request: ActRequest): Promise<ActResponse>;
   down(): Promise<DownResponse>;
   readonly drills: DrillClient;
+}
+
+/** The drill operations of a running `up`. */
+export interface DrillClient {
+  /**
+   * Starts a drill, which this process holds until it is stopped or the process exits. The signal is aborted
+   * then. Rejects with `failed_precondition` if the drill cannot start now.
+   */
+  hold(request: DrillRequest): Promise<AbortSignal>;
+  tell(event: DrillEvent): Promise<unknown>;
+  /** Applies an action, as `holdfast kill` and similar commands do. It is rejected once the drill is over. */
+  act(request: ActRequest): Promise<ActResponse>;
+  /** Replaces all active faults with this plan. */
+  impose(plan: FaultPlan): Promise<unknown>;
+  /** Removes every fault that a drill may have injected. */
+  heal(): Promise<HealResponse>;
+  /** Stops the running drill, whichever client started it. Resolves when all faults are removed. */
+  stop(): Promise<StopResponse>;
 }
 
 export type Found =
@@ -52,7 +75,7 @@ export async function findRunning(folder: string): Promise<Found> {
       // `up` has claimed the folder, but is not listening yet.
       if (waitedMs > limits.claimSettleMaxMs) return { kind: 'silent', record };
     }
-    await new Promise((resolve) => setTimeout(resolve, limits.portPollMs));
+    await setTimeout(limits.portPollMs);
   }
 }
 
@@ -73,15 +96,38 @@ async function connectAt(folder: string, record: RunRecord, port: number): Promi
   }
 }
 
+/** Timeout for one start: the old process exits, the new one is ready, and the registry lists it. */
+const startWaitMs =
+  limits.drainMaxMs + limits.killWaitMaxMs + limits.readyWaitMaxMs + limits.listedWaitMaxMs;
+/** Restarts are sequential. All other actions run concurrently. */
+const actWaitMs = ({ action }: ActRequest): number =>
+  action === 'restart' ? limits.restartAllMaxMs : startWaitMs + limits.controlTimeoutMs;
+/** The timeout of `down` allows for three consecutive drains. */
+const downWaitMs = 3 * limits.drainMaxMs + limits.controlTimeoutMs;
+const healWaitMs = limits.healMaxMs + limits.controlTimeoutMs;
+
 function clientOf(record: RunRecord, port: number, key: string): ControlClient {
   return {
     record,
-    list: () => ask<ProcessList>({ port, key, path: paths.processes, waitMs: limits.controlTimeoutMs }),
-    act: (body) => ask<ActResponse>({ port, key, path: paths.act, body, waitMs: actWaitMs(body) }),
-    down: () => ask<DownResponse>({ port, key, path: paths.down, body: {}, waitMs: downWaitMs }),
+    list: () => ask({ port, key, path: paths.processes, waitMs: limits.controlTimeoutMs }),
+    act: (body) => ask({ port, key, path: paths.act, body, waitMs: actWaitMs(body) }),
+    down: () => ask({ port, key, path: paths.down, body: {}, waitMs: downWaitMs }),
     drills: drillClient(port, key),
   };
 }
 
-/** The timeout of `down` allows for three consecutive drains. */
-const downWaitMs = 3 * limits.drainMaxMs + limits.controlTimeoutMs;
+export function drillClient(port: number, key: string): DrillClient {
+  return {
+    async hold(body) {
+      const response = await openResponse({ port, key, path: paths.drill, body });
+      const lost = new AbortController();
+      response.on('close', () => lost.abort()).resume();
+      return lost.signal;
+    },
+    tell: (body) => ask({ port, key, path: paths.drillEvents, body, waitMs: limits.controlTimeoutMs }),
+    act: (body) => ask({ port, key, path: paths.drillAct, body, waitMs: actWaitMs(body) }),
+    impose: (body) => ask({ port, key, path: paths.drillFaults, body, waitMs: healWaitMs }),
+    heal: () => ask({ port, key, path: paths.drillHeal, body: {}, waitMs: healWaitMs }),
+    stop: () => ask({ port, key, path: paths.drillStop, body: {}, waitMs: healWaitMs }),
+  };
+}

@@ -31,7 +31,7 @@ afterEach(() => {
   started.server.close();
 });
 
-async function stranger(): Promise<Socket> {
+async function openIdleConnection(): Promise<Socket> {
   const socket = connect(started.port, '127.0.0.1');
   sockets.push(socket);
   socket.on('error', () => {});
@@ -47,18 +47,18 @@ const ask = (): Promise<Response> =>
 
 describe('the control server', () => {
   it('serves an authenticated request despite a flood of unauthenticated connections', async () => {
-    for (let count = 0; count < limits.controlStrangersMax; count++) await stranger();
+    for (let count = 0; count < limits.controlUnauthenticatedMax; count++) await openIdleConnection();
     for (let count = 0; count < 3; count++) expect(await (await ask()).json()).toEqual(list);
-    for (let count = 0; count < limits.controlConnectionsMax; count++) await stranger();
+    for (let count = 0; count < limits.controlConnectionsMax; count++) await openIdleConnection();
     expect((await ask()).status).toBe(200);
     const open = await new Promise((resolve) =>
       started.server.getConnections((_, count) => resolve(count)),
     );
-    expect(open).toBeLessThanOrEqual(limits.controlStrangersMax);
+    expect(open).toBeLessThanOrEqual(limits.controlUnauthenticatedMax);
   });
 
   it('closes a silent connection after the request timeout', { timeout: 10_000 }, async () => {
-    const socket = await stranger();
+    const socket = await openIdleConnection();
     const openedMs = performance.now();
     socket.resume();
     await once(socket, 'close');

@@ -1,6 +1,7 @@
 import { timingSafeEqual } from 'node:crypto';
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { HoldfastError, jsonOrUndefined, keyHeader } from '../../../foundation/std/index.ts';
 import {
   type ActRequest,
@@ -31,55 +32,45 @@ export interface Controlled {
 }
 
 /** Listens on a free port of loopback. Every request needs the cluster key. */
-export function startControlServer(
+export async function startControlServer(
   key: string,
   controlled: Controlled,
 ): Promise<{ server: Server; port: number }> {
   /** Unauthenticated connections, oldest first. They can never lock out a client that has the key. */
-  const strangers = new Set<Socket>();
-  const server = createServer(
-    { connectionsCheckingInterval: limits.controlCheckMs },
-    (request, response) => {
-      if (hasKey(request, key)) strangers.delete(request.socket);
-      void route(request, response, { key, controlled }).then(
-        (body) => {
-          if (!response.headersSent) send(response, 200, body);
-        },
-        (error: unknown) => {
-          const failure =
-            error instanceof HoldfastError ? error : new HoldfastError('internal', String(error));
-          send(response, failure.httpStatus, { error: { code: failure.code, message: failure.message } });
-        },
-      );
-    },
-  );
+  const unauthenticated = new Set<Socket>();
+  const server = createServer({ connectionsCheckingInterval: limits.controlCheckMs });
+  server.on('request', async (request, response) => {
+    try {
+      checkKey(request, key);
+      unauthenticated.delete(request.socket);
+      const body = await route(request, response, controlled);
+      if (!response.headersSent) send(response, 200, body);
+    } catch (error) {
+      const failure = error instanceof HoldfastError ? error : new HoldfastError('internal', String(error));
+      send(response, failure.httpStatus, { error: { code: failure.code, message: failure.message } });
+    }
+  });
   server.on('connection', (socket) => {
-    strangers.add(socket);
-    socket.once('close', () => strangers.delete(socket));
-    const [oldest] = strangers;
-    if (strangers.size > limits.controlStrangersMax) oldest?.destroy();
+    unauthenticated.add(socket);
+    socket.once('close', () => unauthenticated.delete(socket));
+    const [oldest] = unauthenticated;
+    if (unauthenticated.size > limits.controlUnauthenticatedMax) oldest?.destroy();
   });
   server.maxConnections = limits.controlConnectionsMax;
   server.headersTimeout = limits.controlTimeoutMs;
   server.requestTimeout = limits.controlTimeoutMs;
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(0, '127.0.0.1', () => {
-      const address = server.address();
-      resolve({ server, port: typeof address === 'object' && address !== null ? address.port : 0 });
-    });
-  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  // A failed accept must not end `up`.
+  server.on('error', () => {});
+  return { server, port: (server.address() as AddressInfo).port };
 }
 
 /** Returns the response body, or nothing for a streamed or empty response. */
 async function route(
   request: IncomingMessage,
   response: ServerResponse,
-  { key, controlled }: { readonly key: string; readonly controlled: Controlled },
+  controlled: Controlled,
 ): Promise<unknown> {
-  if (!hasKey(request, key)) {
-    throw new HoldfastError('unauthenticated', `This needs the cluster key in the header ${keyHeader}.`);
-  }
   const { drills } = controlled;
   switch (`${request.method} ${request.url}`) {
     case `GET ${paths.processes}`:
@@ -97,10 +88,10 @@ async function route(
     case `GET ${paths.drillEvents}`:
       return drills.follow(response);
     case `POST ${paths.drillEvents}`:
-      return drills.tell((await bodyOf(request)) as unknown as DrillEvent);
+      return drills.forward((await bodyOf(request)) as unknown as DrillEvent);
     case `POST ${paths.drillAct}`: {
       const action = actRequest(await bodyOf(request));
-      drills.requireOne();
+      drills.requireRunning();
       return controlled.act(action, 'drill');
     }
     case `POST ${paths.drillFaults}`:
@@ -114,10 +105,11 @@ async function route(
   }
 }
 
-function hasKey(request: IncomingMessage, key: string): boolean {
+function checkKey(request: IncomingMessage, key: string): void {
   const given = Buffer.from(String(request.headers[keyHeader] ?? ''));
   const wanted = Buffer.from(key);
-  return given.length === wanted.length && timingSafeEqual(given, wanted);
+  if (given.length === wanted.length && timingSafeEqual(given, wanted)) return;
+  throw new HoldfastError('unauthenticated', `This needs the cluster key in the header ${keyHeader}.`);
 }
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -133,22 +125,22 @@ async function bodyOf(request: IncomingMessage): Promise<JsonObject> {
   }
   const value = jsonOrUndefined(Buffer.concat(chunks).toString('utf8'));
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as JsonObject;
-  throw wrong('a JSON object');
+  throw invalidBody('a JSON object');
 }
 
 function actRequest({ action, names }: JsonObject): ActRequest {
   const known = actions.find((each) => each === action);
   if (known === undefined || !Array.isArray(names) || !names.every((name) => typeof name === 'string'))
-    throw wrong('{"action":"...","names":["..."]}');
+    throw invalidBody('{"action":"...","names":["..."]}');
   return { action: known, names };
 }
 
 function drillRequest({ drill, system }: JsonObject): DrillRequest {
   if (typeof drill === 'string' && typeof system === 'string') return { drill, system };
-  throw wrong('{"drill":"...","system":"..."}');
+  throw invalidBody('{"drill":"...","system":"..."}');
 }
 
-const wrong = (what: string): HoldfastError =>
+const invalidBody = (what: string): HoldfastError =>
   new HoldfastError('invalid_argument', `The body must be ${what}.`);
 
 function send(response: ServerResponse, status: number, body: unknown): void {

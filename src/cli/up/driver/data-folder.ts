@@ -13,13 +13,6 @@ import { dirname, join } from 'node:path';
 import { isClusterKey } from '../../../foundation/cluster-key/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 
-/** The folder that holds a topology's logs, cluster key, run file and service data. */
-export interface DataFolder {
-  readonly path: string;
-  readonly logs: string;
-  readonly clusterKey: string;
-}
-
 /** Makes the folders. Throws `failed_precondition` with one sentence when it cannot be written. */
 export function makeDataFolder(path: string): void {
   try {
@@ -29,12 +22,12 @@ export function makeDataFolder(path: string): void {
   }
 }
 
-/** Opens a claimed folder, and creates the key if it is missing. Throws with a one-sentence message. */
-export function openDataFolder(path: string): DataFolder {
+/** Returns the key of a claimed folder, and creates it if it is missing. Throws with one sentence. */
+export function openClusterKey(path: string): string {
   try {
-    return { path, logs: logsOf(path), clusterKey: clusterKeyOf(path) };
+    return clusterKeyOf(path);
   } catch (error) {
-    throw error instanceof HoldfastError ? error : unwritable(path, error);
+    throw unwritable(path, error);
   }
 }
 
@@ -47,9 +40,11 @@ export function refuseHalfRestored(path: string): void {
   throw new HoldfastError('failed_precondition', text);
 }
 
-const logsOf = (path: string): string => join(path, 'logs');
+export const logsOf = (path: string): string => join(path, 'logs');
 
+/** Explains a failed write to the data folder. A HoldfastError already has its explanation. */
 export function unwritable(path: string, error: unknown): HoldfastError {
+  if (error instanceof HoldfastError) return error;
   const why = error instanceof Error ? error.message.split(',')[0] : String(error);
   const message = `The data folder ${path} cannot be written (${why}). Choose another with --data.`;
   return new HoldfastError('failed_precondition', message, { cause: error });

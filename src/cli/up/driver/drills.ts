@@ -31,8 +31,8 @@ interface Held {
   hasVerdict: boolean;
   /** The client has released the drill, and its faults are being removed. */
   isOver: boolean;
-  /** Ends the drill of a process that hangs. */
-  silence: NodeJS.Timeout | undefined;
+  /** Ends the drill of a process that hangs. A healthy one sends an event twice a second. */
+  readonly silence: NodeJS.Timeout;
 }
 
 /**
@@ -57,20 +57,18 @@ export class Drills {
 
   /** Throws `failed_precondition` if no drill can start now. */
   check(): void {
-    const why = this.refusal ?? this.#hindrance();
+    const why = this.refusal ?? this.#obstacle();
     if (why !== undefined) throw new HoldfastError('failed_precondition', why);
   }
 
   /** Throws as `check` does. */
   hold(request: DrillRequest, response: ServerResponse): void {
     this.check();
+    const { silenceMaxMs = limits.drillSilenceMaxMs } = this.#options;
+    const silence = setTimeout(() => response.destroy(), silenceMaxMs).unref();
     const over = Promise.withResolvers<boolean>();
-    const held: Held = {
-      ...{ request, response, over },
-      ...{ hasVerdict: false, isOver: false, silence: undefined },
-    };
+    const held: Held = { request, response, over, silence, hasVerdict: false, isOver: false };
     this.#held = held;
-    this.#resetSilenceTimer(held);
     this.#events = [];
     this.#options.say(`The drill ${nameOf(request)} begins.`);
     response.once('close', () => void this.#ended(held));
@@ -79,9 +77,9 @@ export class Drills {
   }
 
   /** Forwards a drill's event to the subscribers. */
-  tell(event: DrillEvent): void {
-    const held = this.requireOne();
-    this.#resetSilenceTimer(held);
+  forward(event: DrillEvent): void {
+    const held = this.requireRunning();
+    held.silence.refresh();
     if (event.type === 'verdict') held.hasVerdict = true;
     this.#publish(event);
   }
@@ -95,13 +93,13 @@ export class Drills {
   }
 
   async impose(plan: FaultPlan): Promise<void> {
-    this.requireOne();
+    this.requireRunning();
     const { fleet, injector } = this.#options;
     await injector.impose(plan, fleet.named(Object.keys(plan)));
   }
 
   async heal(): Promise<HealResponse> {
-    this.requireOne();
+    this.requireRunning();
     return { healed: await this.#heal() };
   }
 
@@ -113,24 +111,16 @@ export class Drills {
     return { stopped: held.request, healed: await held.over.promise };
   }
 
-  /** A healthy drill sends an event twice a second. */
-  #resetSilenceTimer(held: Held): void {
-    clearTimeout(held.silence);
-    const { silenceMaxMs = limits.drillSilenceMaxMs } = this.#options;
-    held.silence = setTimeout(() => held.response.destroy(), silenceMaxMs);
-    held.silence.unref();
-  }
-
   /**
    * Returns the running drill. Throws `failed_precondition` if it is over, so that a late request cannot
    * inject a fault during recovery.
    */
-  requireOne(): Held {
+  requireRunning(): Held {
     if (this.#held !== undefined && !this.#held.isOver) return this.#held;
     throw new HoldfastError('failed_precondition', 'No drill is running: it was stopped.');
   }
 
-  #hindrance(): string | undefined {
+  #obstacle(): string | undefined {
     if (this.#held !== undefined) {
       const name = nameOf(this.#held.request);
       return `One drill at a time: ${name} runs. Stop it with: npx holdfast drill stop`;
@@ -157,15 +147,15 @@ export class Drills {
   async #heal(): Promise<boolean> {
     const { fleet, injector } = this.#options;
     const revived = fleet.revive();
-    const lastMs = performance.now() + limits.healMaxMs;
+    const endMs = performance.now() + limits.healMaxMs;
     for (;;) {
-      const isHealed = await injector.impose({}, []).then(
-        () => true,
-        () => false,
-      );
-      if (isHealed) return revived;
-      if (performance.now() > lastMs) return false;
-      await pass(limits.portPollMs);
+      try {
+        await injector.impose({}, []);
+        return revived;
+      } catch {
+        if (performance.now() > endMs) return false;
+        await pass(limits.portPollMs);
+      }
     }
   }
 

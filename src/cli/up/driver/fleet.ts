@@ -2,8 +2,9 @@ import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ProcessRow } from '../../../operations/control/index.ts';
 import { engineLimits } from '../../../operations/engines/index.ts';
-import { didYouMean, type ProcessSpec } from '../../../operations/topology/index.ts';
+import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
+import { suggestion } from '../../terminal/text.ts';
 import { problemText } from '../core/describe.ts';
 import type { SupervisorView } from '../core/supervisor.ts';
 import { Member, type MemberSurroundings } from './member.ts';
@@ -22,6 +23,10 @@ export class Fleet {
 
   constructor(specs: readonly ProcessSpec[], surroundings: MemberSurroundings) {
     this.members = specs.map((spec) => new Member(spec, surroundings));
+  }
+
+  get registry(): Member | undefined {
+    return this.#of('registry')[0];
   }
 
   rows(): ProcessRow[] {
@@ -43,17 +48,14 @@ export class Fleet {
 
   /** Resolves service and instance names to distinct members. Throws `not_found` for an unknown name. */
   named(names: readonly string[]): Member[] {
-    const found = new Set<Member>();
-    for (const name of names) {
+    const found = names.flatMap((name) => {
       const meant = this.members.filter(({ spec }) => spec.instance === name || spec.service === name);
-      if (meant.length === 0) {
-        const known = this.members.flatMap(({ spec }) => [spec.service, spec.instance]);
-        const guess = didYouMean(name, known) || ` There are: ${[...new Set(known)].join(', ')}.`;
-        throw new HoldfastError('not_found', `There is no service or instance ${name}.${guess}`);
-      }
-      for (const member of meant) found.add(member);
-    }
-    return [...found];
+      if (meant.length > 0) return meant;
+      const known = this.members.flatMap(({ spec }) => [spec.service, spec.instance]);
+      const text = `There is no service or instance ${name}.${suggestion(name, known)}`;
+      throw new HoldfastError('not_found', text);
+    });
+    return [...new Set(found)];
   }
 
   /**
@@ -65,17 +67,12 @@ export class Fleet {
     for (const member of engines) member.send('start');
     if (engines.length > 0) await settled(engines, engineLimits.startWaitMaxMs);
     const startedMs = performance.now();
-    const watching = [...this.#of('collector'), ...this.#of('console')];
-    const registry = this.#of('registry');
-    const others = this.members.filter(
-      (member) => ![...engines, ...registry, ...watching].includes(member),
-    );
     // The gateway takes longest to load, so it uses the cores that the registry leaves idle.
-    for (const member of [...registry, ...this.#of('gateway')]) if (!this.#ending) member.send('start');
-    await settled(registry, limits.registryWaitMaxMs);
-    for (const member of others) if (!this.#ending && member.spec.role !== 'gateway') member.send('start');
-    await settled(others, limits.watchersDelayMaxMs);
-    for (const member of watching) if (!this.#ending) member.send('start');
+    this.#startAll('registry', 'gateway');
+    await settled(this.#of('registry'), limits.registryWaitMaxMs);
+    this.#startAll('service');
+    await settled(this.#of('service', 'gateway'), limits.watchersDelayMaxMs);
+    this.#startAll('collector', 'console');
     await this.settled(limits.readyWaitMaxMs - (performance.now() - startedMs));
   }
 
@@ -118,8 +115,12 @@ export class Fleet {
     }
   }
 
-  #of(role: ProcessSpec['role']): Member[] {
-    return this.members.filter(({ spec }) => spec.role === role);
+  #startAll(...roles: ProcessSpec['role'][]): void {
+    if (!this.#ending) for (const member of this.#of(...roles)) member.send('start');
+  }
+
+  #of(...roles: ProcessSpec['role'][]): Member[] {
+    return this.members.filter(({ spec }) => roles.includes(spec.role));
   }
 
   /** Kills all processes immediately. Resolves to their number, even if one does not exit. */

@@ -42,7 +42,7 @@ it('reports once that it cannot be written', () => {
   const log = new LogFile(join(folder, 'none', 'a.log'), (error) => failures.push(error));
   log.append(0, ['one']);
   log.append(0, ['two']);
-  log.append(limits.logLookMs, ['three']);
+  log.append(limits.logCheckMs, ['three']);
   expect(failures).toHaveLength(1);
 });
 
@@ -54,8 +54,8 @@ it.runIf(existsSync('/dev/full'))('resumes after a full disk, and notes the lost
   log.append(0, ['one', 'two']);
   log.append(1, ['three']);
   unlinkSync(file);
-  log.append(limits.logLookMs, ['four']);
-  log.append(limits.logLookMs, ['five']);
+  log.append(limits.logCheckMs, ['four']);
+  log.append(limits.logCheckMs, ['five']);
   log.close();
   expect(failures).toMatchObject([{ code: 'ENOSPC' }]);
   const stamp = '1970-01-01T00:00:01.000Z';
@@ -83,7 +83,7 @@ it('recreates the log file after it is removed', () => {
   const log = new LogFile(file, (error) => expect.fail(String(error)));
   log.append(0, ['one']);
   unlinkSync(file);
-  log.append(limits.logLookMs, ['two']);
+  log.append(limits.logCheckMs, ['two']);
   log.close();
   expect(readFileSync(file, 'utf8')).toMatch(/^\S+ two\n$/);
 });

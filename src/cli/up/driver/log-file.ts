@@ -1,13 +1,4 @@
-import {
-  closeSync,
-  fstatSync,
-  ftruncateSync,
-  openSync,
-  renameSync,
-  type Stats,
-  statSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, fstatSync, ftruncateSync, openSync, renameSync, statSync, writeSync } from 'node:fs';
 import { limits } from '../../limits.ts';
 
 /**
@@ -24,7 +15,7 @@ export class LogFile {
   /** Lines lost since the last one that was written. */
   #lost = 0;
   /** When the file was last retried, or checked to still exist. */
-  #lookedMs = Number.NEGATIVE_INFINITY;
+  #checkedMs = Number.NEGATIVE_INFINITY;
 
   /** `failed` is called once each time that lines begin to be lost. */
   constructor(file: string, failed: (error: unknown) => void) {
@@ -35,8 +26,8 @@ export class LogFile {
   append(wallMs: number, lines: readonly string[]): void {
     if (lines.length === 0) return;
     // The wall clock may be set back.
-    const due = Math.abs(wallMs - this.#lookedMs) >= limits.logLookMs;
-    if (due) this.#lookedMs = wallMs;
+    const due = Math.abs(wallMs - this.#checkedMs) >= limits.logCheckMs;
+    if (due) this.#checkedMs = wallMs;
     if (this.#lost > 0 && !due) {
       this.#lost += lines.length;
       return;
@@ -45,13 +36,13 @@ export class LogFile {
     const missing = `... ${this.#lost} lines are missing here: this file could not be written.`;
     const texts = this.#lost > 0 ? [missing, ...lines] : lines;
     try {
-      if (due) this.#look();
+      if (due) this.#checkFile();
       this.#write(Buffer.from(`${texts.map((text) => `${stamp} ${text}`).join('\n')}\n`));
       this.#lost = 0;
     } catch (error) {
       if (this.#lost === 0) this.#failed(error);
       this.#lost += lines.length;
-      this.#lookedMs = wallMs;
+      this.#checkedMs = wallMs;
       this.#undo();
     }
   }
@@ -83,9 +74,9 @@ export class LogFile {
   /**
    * Detects that the file was removed, replaced or truncated. Writes to the open descriptor would be lost.
    */
-  #look(): void {
+  #checkFile(): void {
     if (this.#fd === undefined) return;
-    const there: Stats | undefined = statSync(this.#file, { throwIfNoEntry: false });
+    const there = statSync(this.#file, { throwIfNoEntry: false });
     if (there?.ino === fstatSync(this.#fd).ino) this.#size = there.size;
     else this.close();
   }

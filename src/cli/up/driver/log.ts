@@ -11,7 +11,7 @@ const paints = ['36', '33', '35', '32', '34', '96', '93', '95', '92', '94'];
 export class Log {
   readonly #output: Output;
   readonly #files = new Map<string, LogFile>();
-  readonly #prefixes = new Map<string, string>();
+  readonly #prefixes: ReadonlyMap<string, string>;
   readonly #folder: string;
   readonly #ownLogs = new OwnLogs();
 

@@ -13,19 +13,18 @@ import {
   type SupervisorReport,
   type SupervisorView,
 } from '../core/supervisor.ts';
+import type { Guard } from './guard.ts';
 import { Lines } from './lines.ts';
 
 /** What a member needs of the `up` it belongs to. */
 export interface MemberSurroundings {
+  readonly guard: Guard;
   launch(spec: ProcessSpec): ChildProcess;
-  /** Lines of its output, in order. */
-  heard(member: Member, lines: readonly string[]): void;
+  /** Receives the lines of its output, in order. */
+  onOutput(spec: ProcessSpec, lines: readonly string[]): void;
   /** `reason` is the line of the process's output that says why it exited. */
-  report(member: Member, report: SupervisorReport, reason: string | undefined): void;
-  /** Called when a process is spawned, and when it has exited. */
-  born(pid: number): void;
-  gone(pid: number): void;
-  deregister(member: Member, incarnation: string): void;
+  report(spec: ProcessSpec, report: SupervisorReport, reason: string | undefined): void;
+  deregister(spec: ProcessSpec, incarnation: string): void;
 }
 
 /** Drives one supervised process by executing the effects of its core. */
@@ -33,22 +32,21 @@ export class Member {
   readonly spec: ProcessSpec;
   readonly #surroundings: MemberSurroundings;
   readonly #core = new Supervisor();
-  readonly #give: (event: SupervisorEvent) => void;
+  readonly #step: (event: SupervisorEvent) => void;
   readonly #watchers = new Set<() => void>();
   #child: ChildProcess | undefined;
   #isRetired = false;
   #timer: NodeJS.Timeout | undefined;
-  #words = new CrashOutput();
   /** The output of the last incarnation that exited. */
-  #crashOutput = this.#words;
+  #crashOutput = new CrashOutput();
   /** Resolves when all output of the last exited incarnation has arrived. */
-  #silence: Promise<void> = Promise.resolve();
+  #outputEnded: Promise<void> = Promise.resolve();
   #reported: Promise<void> = Promise.resolve();
 
   constructor(spec: ProcessSpec, surroundings: MemberSurroundings) {
     this.spec = spec;
     this.#surroundings = surroundings;
-    this.#give = drive(this.#core, (effect) => this.#run(effect));
+    this.#step = drive(this.#core, (effect) => this.#run(effect));
   }
 
   get view(): SupervisorView {
@@ -72,7 +70,7 @@ export class Member {
 
   send(command: Command): void {
     if (this.#isRetired && (command === 'start' || command === 'restart')) return;
-    this.#happened({ kind: command, atMs: performance.now() });
+    this.#handle({ kind: command, atMs: performance.now() });
   }
 
   /** Resolves to whether `holds` became true before the timeout. It is evaluated after every event. */
@@ -80,21 +78,21 @@ export class Member {
     return new Promise((resolve) => {
       const settle = (outcome: boolean): void => {
         clearTimeout(timeout);
-        this.#watchers.delete(look);
+        this.#watchers.delete(check);
         resolve(outcome);
       };
-      const look = (): void => {
+      const check = (): void => {
         if (holds(this.view)) settle(true);
       };
       const timeout = setTimeout(() => settle(false), waitMs);
-      this.#watchers.add(look);
-      look();
+      this.#watchers.add(check);
+      check();
     });
   }
 
-  #happened(event: SupervisorEvent): void {
-    this.#give(event);
-    for (const look of [...this.#watchers]) look();
+  #handle(event: SupervisorEvent): void {
+    this.#step(event);
+    for (const check of [...this.#watchers]) check();
   }
 
   #run(effect: SupervisorEffect): void {
@@ -108,7 +106,7 @@ export class Member {
       case 'set-timer':
         clearTimeout(this.#timer);
         this.#timer = setTimeout(
-          () => this.#happened({ kind: 'timer', atMs: performance.now() }),
+          () => this.#handle({ kind: 'timer', atMs: performance.now() }),
           effect.delayMs,
         );
         return;
@@ -116,15 +114,15 @@ export class Member {
         clearTimeout(this.#timer);
         return;
       case 'deregister':
-        this.#surroundings.deregister(this, effect.incarnation);
+        this.#surroundings.deregister(this.spec, effect.incarnation);
         return;
       case 'report': {
-        const words = this.#crashOutput;
+        const output = this.#crashOutput;
         const { report } = effect;
-        if (report.kind === 'ready') this.#surroundings.report(this, report, undefined);
+        if (report.kind === 'ready') this.#surroundings.report(this.spec, report, undefined);
         else {
-          this.#reported = this.#silence.then(() => {
-            this.#surroundings.report(this, report, words.reason());
+          this.#reported = this.#outputEnded.then(() => {
+            this.#surroundings.report(this.spec, report, output.reason());
           });
         }
         return;
@@ -135,47 +133,43 @@ export class Member {
   }
 
   #spawn(): void {
-    const words = new CrashOutput();
-    this.#words = words;
+    const output = new CrashOutput();
     let child: ChildProcess;
     try {
       child = this.#surroundings.launch(this.spec);
     } catch (error) {
-      words.heard(String(error), true);
-      this.#crashOutput = words;
-      this.#give({ kind: 'spawn-failed', atMs: performance.now() });
+      output.add(String(error), true);
+      this.#crashOutput = output;
+      this.#step({ kind: 'spawn-failed', atMs: performance.now() });
       return;
     }
     this.#child = child;
-    this.#listen(child, words);
+    this.#listen(child, output);
     const { pid } = child;
     if (pid === undefined) {
       child.once('error', (error) => {
-        words.heard(String(error), true);
-        this.#crashOutput = words;
-        this.#happened({ kind: 'spawn-failed', atMs: performance.now() });
+        output.add(String(error), true);
+        this.#crashOutput = output;
+        this.#handle({ kind: 'spawn-failed', atMs: performance.now() });
       });
       return;
     }
     // A failed signal or message is not reported. The exit of the process is.
     child.on('error', () => {});
-    this.#surroundings.born(pid);
-    child.once('exit', (code, signal) => this.#exited(child, pid, code, signal));
-    this.#give({ kind: 'spawned', atMs: performance.now(), pid });
+    this.#surroundings.guard.add(pid);
+    child.once('exit', () => this.#exited(child, pid, output));
+    this.#step({ kind: 'spawned', atMs: performance.now(), pid });
   }
 
-  #listen(child: ChildProcess, words: CrashOutput): void {
-    for (const [stream, error] of [
-      [child.stdout, false],
-      [child.stderr, true],
-    ] as const) {
+  #listen(child: ChildProcess, output: CrashOutput): void {
+    for (const stream of [child.stdout, child.stderr]) {
       let batch: string[] = [];
       const lines = new Lines((line) => {
-        words.heard(line, error);
+        output.add(line, stream === child.stderr);
         batch.push(line);
       });
       const pass = (): void => {
-        if (batch.length > 0) this.#surroundings.heard(this, batch);
+        if (batch.length > 0) this.#surroundings.onOutput(this.spec, batch);
         batch = [];
       };
       stream?.on('data', (chunk: Buffer) => {
@@ -191,25 +185,27 @@ export class Member {
     child.on('message', (message) => {
       const status = statusIn(message);
       if (status !== undefined && child === this.#child) {
-        this.#happened({ kind: 'said', atMs: performance.now(), ...status });
+        this.#handle({ kind: 'status', atMs: performance.now(), ...status });
       }
     });
   }
 
-  #exited(child: ChildProcess, pid: number, code: number | null, signal: string | null): void {
+  #exited(child: ChildProcess, pid: number, output: CrashOutput): void {
     signalGroup(pid, 'SIGKILL');
-    this.#surroundings.gone(pid);
+    this.#surroundings.guard.remove(pid);
     // A grandchild may hold the pipes open: then they are not waited for.
-    this.#silence = new Promise((resolve) => {
-      const timeout = setTimeout(resolve, limits.lastOutputWaitMs);
-      child.once('close', () => {
-        clearTimeout(timeout);
-        resolve();
-      });
+    this.#outputEnded = new Promise((resolve) => {
+      setTimeout(resolve, limits.lastOutputWaitMs);
+      child.once('close', () => resolve());
     });
     this.#child = undefined;
-    this.#crashOutput = this.#words;
-    this.#happened({ kind: 'exited', atMs: performance.now(), code, signal });
+    this.#crashOutput = output;
+    this.#handle({
+      kind: 'exited',
+      atMs: performance.now(),
+      code: child.exitCode,
+      signal: child.signalCode,
+    });
   }
 
   #signal(signal: NodeJS.Signals): void {
@@ -236,8 +232,7 @@ function signalGroup(leaderPid: number, signal: NodeJS.Signals): void {
 }
 
 function statusIn(message: unknown): StatusReport | undefined {
-  if (typeof message !== 'object' || message === null) return undefined;
-  const { type, state, incarnation, listed } = message as Readonly<Record<string, unknown>>;
+  const { type, state, incarnation, listed } = Object(message) as Readonly<Record<string, unknown>>;
   const known = reportedStates.find((each) => each === state);
   if (type !== 'state' || known === undefined) return undefined;
   return {

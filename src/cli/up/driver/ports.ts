@@ -1,5 +1,7 @@
-import { createServer, type Server } from 'node:net';
-import { must } from '../../../foundation/std/index.ts';
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
+import { failure } from '../../invocation.ts';
 import { limits } from '../../limits.ts';
 import { safeLine } from '../../terminal/safe-line.ts';
 import { portOwner } from './processes.ts';
@@ -11,83 +13,64 @@ export interface WantedPort {
   readonly port: number;
 }
 
-export type PortsOutcome =
-  /** The port of each instance, in order. */
-  | { readonly ok: true; readonly ports: readonly number[] }
-  /** One message for each unavailable port. */
-  | { readonly ok: false; readonly lines: readonly string[] };
-
 /**
- * Checks that every port is free by listening on it, and picks a free one where any will do. Ports in use are
- * awaited for `waitMs`, since their owners are about to exit.
+ * Checks that every port is free by listening on it, and replaces port 0 with a free one. Ports in use are
+ * awaited for `waitMs`, since their owners are about to exit. Throws with a line for each unavailable port.
  */
-export async function checkPorts(
+export async function assignPorts<Wanted extends WantedPort>(
   host: string,
-  wanted: readonly WantedPort[],
-  config: string | undefined,
-  waitMs: number,
-): Promise<PortsOutcome> {
-  const startedMs = performance.now();
+  wanted: readonly Wanted[],
+  config?: string,
+  waitMs = 0,
+): Promise<Wanted[]> {
+  const endMs = performance.now() + waitMs;
   for (;;) {
     const tried = await tryAll(host, wanted);
-    const failed = tried.filter(({ failure }) => failure !== undefined);
-    if (failed.length === 0) return { ok: true, ports: tried.map(({ got }) => got) };
-    const inUse = failed.every(({ failure }) => failure === 'EADDRINUSE');
-    if (!inUse || performance.now() - startedMs >= waitMs) {
-      return { ok: false, lines: await Promise.all(failed.map((each) => describe(each, config))) };
+    const failed = tried.filter(({ code }) => code !== undefined);
+    if (failed.length === 0) return tried.map(({ spec, port }) => ({ ...spec, port }));
+    if (failed.some(({ code }) => code !== 'EADDRINUSE') || performance.now() >= endMs) {
+      const lines = await Promise.all(failed.map(({ spec, code }) => describe(spec, code, config)));
+      throw failure(lines.join('\n'));
     }
-    await new Promise((resolve) => setTimeout(resolve, limits.portPollMs));
+    await setTimeout(limits.portPollMs);
   }
 }
 
-interface Tried {
+interface Attempt<Wanted> {
+  readonly spec: Wanted;
   /** The port that was listened on. */
-  readonly got: number;
-  readonly failure: string | undefined;
+  port: number;
+  /** The error code, if listening failed. */
+  code?: string;
 }
 
-/**
- * Holds every port until the last is tried, so that no process is assigned a free port that another needs.
- */
-async function tryAll(host: string, wanted: readonly WantedPort[]): Promise<(WantedPort & Tried)[]> {
+/** Holds every port until the last is tried, so that no process gets a free port that another needs. */
+async function tryAll<Wanted extends WantedPort>(
+  host: string,
+  wanted: readonly Wanted[],
+): Promise<Attempt<Wanted>[]> {
+  const attempts = wanted.map((spec): Attempt<Wanted> => ({ spec, port: spec.port }));
   const servers: Server[] = [];
-  const tried: (WantedPort & Tried)[] = [];
   // Fixed ports are tried first, so that they are not handed out as free ones.
-  for (const free of [false, true]) {
-    const group = wanted.filter(({ port }) => (port === 0) === free);
-    tried.push(
-      ...(await Promise.all(group.map(async (each) => ({ ...each, ...(await listen(each.port)) })))),
-    );
+  for (const attempt of attempts.toSorted((one, other) => other.port - one.port)) {
+    const server = createServer().listen({ host, port: attempt.port, exclusive: true });
+    try {
+      await once(server, 'listening');
+      servers.push(server);
+      attempt.port = (server.address() as AddressInfo).port;
+    } catch (error) {
+      attempt.code = (error as NodeJS.ErrnoException).code ?? (error as Error).message;
+    }
   }
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return wanted.map(({ instance }) =>
-    must(
-      tried.find((each) => each.instance === instance),
-      'a tried port',
-    ),
-  );
-
-  function listen(port: number): Promise<Tried> {
-    return new Promise((resolve) => {
-      const server = createServer();
-      server.once('error', (error: NodeJS.ErrnoException) => {
-        resolve({ got: port, failure: error.code ?? error.message });
-      });
-      server.listen({ host, port, exclusive: true }, () => {
-        servers.push(server);
-        const address = server.address();
-        const got = typeof address === 'object' && address !== null ? address.port : port;
-        resolve({ got, failure: undefined });
-      });
-    });
-  }
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return attempts;
 }
 
-async function describe({ service, port, failure }: WantedPort & Tried, config?: string): Promise<string> {
+async function describe({ service, port }: WantedPort, code?: string, config?: string): Promise<string> {
   // The ports of the engines are in their data, not in a config.
   const way = config ? `give ${service} another port in ${config}` : `choose another --data for ${service}`;
-  if (failure === 'EACCES') return `Port ${port} needs privileges that this user lacks: ${way}.`;
-  if (failure !== 'EADDRINUSE') return `Port ${port} cannot be listened on (${failure}): ${way}.`;
+  if (code === 'EACCES') return `Port ${port} needs privileges that this user lacks: ${way}.`;
+  if (code !== 'EADDRINUSE') return `Port ${port} cannot be listened on (${code}): ${way}.`;
   const owner = await portOwner(port);
   if (owner === undefined) return `Port ${port} is taken by another program. Stop it, or ${way}.`;
   const { pid, name, commandLine } = owner;

@@ -12,16 +12,23 @@ export interface ProcessFacts {
   readonly state: string;
 }
 
-/** Undefined when there is no such process, or no /proc. */
-export function factsOf(pid: number): ProcessFacts | undefined {
+/** Returns undefined if the process has ended or is another user's, or if there is no /proc. */
+function fromProc<T>(read: () => T): T | undefined {
   try {
-    const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-    // proc(5): pid (comm) state ppid ... starttime is field 22; comm may hold blanks and parentheses.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return { state: String(fields[0]), parentPid: Number(fields[1]), startTicks: String(fields[19]) };
+    return read();
   } catch {
     return undefined;
   }
+}
+
+/** Undefined when there is no such process, or no /proc. */
+export function factsOf(pid: number): ProcessFacts | undefined {
+  const stat = fromProc(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
+  // proc(5): pid (comm) state ppid ... starttime is field 22; comm may hold blanks and parentheses.
+  const fields = stat?.slice(stat.lastIndexOf(')') + 2).split(' ');
+  return (
+    fields && { state: String(fields[0]), parentPid: Number(fields[1]), startTicks: String(fields[19]) }
+  );
 }
 
 /** Whether a process with this pid and start time is running. A zombie counts as ended. */
@@ -39,15 +46,10 @@ export function runs(pid: number, startTicks?: string | undefined): boolean {
   }
 }
 
-/** Its command line in one line, or undefined. */
-export function commandLineOf(pid: number): string | undefined {
-  try {
-    const parts = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').filter(Boolean);
-    if (parts.length > 0) return parts.join(' ');
-    return readFileSync(`/proc/${pid}/comm`, 'utf8').trim();
-  } catch {
-    return undefined;
-  }
+/** Returns the command line of a process in one line, or undefined. */
+function commandLineOf(pid: number): string | undefined {
+  const read = (name: string) => fromProc(() => readFileSync(`/proc/${pid}/${name}`, 'utf8'));
+  return read('cmdline')?.split('\0').filter(Boolean).join(' ') || read('comm')?.trim();
 }
 
 export interface PortOwner {
@@ -84,29 +86,16 @@ function linuxPortOwner(port: number): PortOwner | undefined {
 function listeningInodes(table: string, port: number): string[] {
   const listening = '0A';
   const wanted = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
-  try {
-    const rows = readFileSync(`/proc/net/${table}`, 'latin1').split('\n').slice(1);
-    return rows.flatMap((row) => {
-      const [, local, , state, , , , , , inode] = row.trim().split(/\s+/);
-      return local?.endsWith(wanted) && state === listening && inode !== undefined ? [inode] : [];
-    });
-  } catch {
-    return [];
-  }
+  const rows = fromProc(() => readFileSync(`/proc/net/${table}`, 'latin1').split('\n').slice(1)) ?? [];
+  return rows.flatMap((row) => {
+    const [, local, , state, , , , , , inode] = row.trim().split(/\s+/);
+    return local?.endsWith(wanted) && state === listening && inode !== undefined ? [inode] : [];
+  });
 }
 
 function holds(pid: number, sockets: ReadonlySet<string>): boolean {
-  try {
-    return readdirSync(`/proc/${pid}/fd`).some((fd) => {
-      try {
-        return sockets.has(readlinkSync(`/proc/${pid}/fd/${fd}`));
-      } catch {
-        return false;
-      }
-    });
-  } catch {
-    return false;
-  }
+  const fds = fromProc(() => readdirSync(`/proc/${pid}/fd`)) ?? [];
+  return fds.some((fd) => sockets.has(fromProc(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? ''));
 }
 
 const run = promisify(execFile);

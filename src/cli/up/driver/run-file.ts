@@ -1,5 +1,6 @@
 import { linkSync, readFileSync, renameSync, rmSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { limits } from '../../limits.ts';
 import { runs } from './processes.ts';
 
@@ -62,7 +63,7 @@ export async function claimFolder(
     if (found.kind === 'unreadable') {
       if (isFileSystemError(found.error)) throw found.error;
       if (performance.now() - startedMs < limits.recordHealMaxMs) {
-        await new Promise((resolve) => setTimeout(resolve, limits.portPollMs));
+        await setTimeout(limits.portPollMs);
         continue;
       }
     }
@@ -93,7 +94,7 @@ export function keepRunRecord(folder: string, record: RunRecord): () => void {
     } catch {
       // The write is retried. Until then, other commands report that `up` does not respond.
     }
-  }, limits.recordLookMs);
+  }, limits.recordCheckMs);
   timer.unref();
   return () => clearInterval(timer);
 }

@@ -4,7 +4,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
 import type { LaunchExtras } from '../driver/launch.ts';
-import { checkPorts } from '../driver/ports.ts';
+import { assignPorts } from '../driver/ports.ts';
 import { loopback } from '../options.ts';
 import { clockVariable, PausableClock } from './pausable-clock.ts';
 
@@ -33,17 +33,10 @@ export class Inspection {
       const text = `--inspect takes a service that is not a command (${names}), not "${name}".`;
       throw new HoldfastError('invalid_argument', text);
     }
-    const free = (port: number) => checkPorts(loopback, [{ ...target, port }], undefined, 0);
-    const usual = await free(limits.inspectPort);
-    const checked = usual.ok ? usual : await free(0);
-    if (!checked.ok) throw new HoldfastError('failed_precondition', checked.lines.join(' '));
+    const free = (port: number) => assignPorts(loopback, [{ ...target, port }]);
+    const [debug] = await free(limits.inspectPort).catch(() => free(0));
     const kept = specs.filter((spec) => spec === target || spec.service !== name);
-    return new Inspection(
-      target,
-      kept,
-      `${loopback}:${checked.ports[0]}`,
-      join(dataFolder, 'inspect-clock'),
-    );
+    return new Inspection(target, kept, `${loopback}:${debug?.port}`, join(dataFolder, 'inspect-clock'));
   }
 
   private constructor(target: ProcessSpec, specs: readonly ProcessSpec[], address: string, file: string) {

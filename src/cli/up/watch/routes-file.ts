@@ -1,6 +1,6 @@
-import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GatewayConfig, ProcessSpec } from '../../../operations/topology/index.ts';
+import { replaceFile } from '../../replace-file.ts';
 import type { LaunchExtras } from '../driver/launch.ts';
 
 const fileVariable = 'HOLDFAST_GATEWAY_CONFIG';
@@ -33,8 +33,7 @@ export class RoutesFile {
   write(gateway: GatewayConfig): boolean {
     const text = JSON.stringify(gateway, undefined, 2);
     if (text === this.#text) return false;
-    writeFileSync(`${this.#file}.new`, text, { mode: 0o600 });
-    renameSync(`${this.#file}.new`, this.#file);
+    replaceFile(this.#file, text, 0o600);
     this.#text = text;
     return true;
   }

@@ -10,7 +10,11 @@ import type { UpOptions } from '../options.ts';
 import type { RoutesFile } from './routes-file.ts';
 import { inspect, inspectConfig, loadGateway, type Sources } from './sources.ts';
 
-type WatchOptions = Pick<UpOptions, 'configFile' | 'systems'> & { readonly routes: RoutesFile | undefined };
+export interface WatchOptions extends Pick<UpOptions, 'configFile' | 'systems'> {
+  readonly routes: RoutesFile | undefined;
+  readonly say: (text: string) => void;
+  readonly isStopping: () => boolean;
+}
 
 const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
 
@@ -21,12 +25,9 @@ const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
  */
 export class Watcher {
   readonly #fleet: Fleet;
-  readonly #configFile: string;
   readonly #options: WatchOptions;
   #config: Sources = { files: [], error: undefined };
   readonly #folder: string;
-  readonly #say: (text: string) => void;
-  readonly #isStopping: () => boolean;
   readonly #services: ReadonlyMap<string, readonly Member[]>;
   readonly #sources = new Map<string, Sources>();
   /** Folders are watched, because editors replace a file on save, which ends a watch on the file itself. */
@@ -36,20 +37,16 @@ export class Watcher {
   /** Changes are handled one batch after the other. */
   #work: Promise<void> = Promise.resolve();
 
-  constructor(fleet: Fleet, options: WatchOptions, say: (text: string) => void, isStopping: () => boolean) {
-    const { configFile } = options;
+  constructor(fleet: Fleet, options: WatchOptions) {
     this.#options = options;
     this.#fleet = fleet;
-    this.#configFile = configFile;
-    this.#folder = dirname(configFile);
-    this.#say = say;
-    this.#isStopping = isStopping;
+    this.#folder = dirname(options.configFile);
     const services = fleet.members.filter(({ spec }) => spec.role === 'service');
     this.#services = Map.groupBy(services, ({ spec }) => spec.service);
   }
 
   start(): void {
-    this.#watch([this.#configFile]);
+    this.#watch([this.#options.configFile]);
     this.#enqueue(async () => {
       for (const service of this.#services.keys()) {
         const { files } = await this.#inspect(service, new Set());
@@ -58,6 +55,10 @@ export class Watcher {
       await this.#inspectConfig();
       this.#say('Watching for changes.');
     });
+  }
+
+  #say(text: string): void {
+    for (const line of text.split('\n')) this.#options.say(line);
   }
 
   #enqueue(work: () => Promise<void>): void {
@@ -81,10 +82,8 @@ export class Watcher {
       const earlier = this.#watches.get(folder);
       try {
         const watcher = watch(folder, { persistent: false }, (_, name) => this.#noteChange(folder, name));
-        this.#watches.set(
-          folder,
-          watcher.on('error', () => {}),
-        );
+        watcher.on('error', () => {});
+        this.#watches.set(folder, watcher);
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
       }
@@ -102,8 +101,9 @@ export class Watcher {
   async #apply(): Promise<void> {
     const changed = this.#changed;
     this.#changed = new Set();
-    for (const file of [this.#configFile, join(this.#folder, '.env')]) {
-      const what = file === this.#configFile && this.#options.routes ? 'more than its routes' : 'it';
+    const { configFile, routes } = this.#options;
+    for (const file of [configFile, join(this.#folder, '.env')]) {
+      const what = file === configFile && routes ? 'more than its routes' : 'it';
       if (changed.has(file))
         this.#say(`${basename(file)} has changed: restart holdfast up to apply ${what}.`);
     }
@@ -111,18 +111,18 @@ export class Watcher {
       // A new file may be the import that was missing.
       const isCandidate = (file: string): boolean => error !== undefined && isModule(file);
       const cause = files.find((file) => changed.has(file)) ?? [...changed].find(isCandidate);
-      if (cause === undefined || this.#isStopping()) continue;
+      if (cause === undefined || this.#options.isStopping()) continue;
       // A file that failed before has to pass now, whichever file has changed.
       const checked = await this.#inspect(service, error === undefined ? changed : new Set(files));
       if (checked.error === undefined) await this.#restart(service, shown(cause, this.#folder));
-      else for (const line of `${service} is not restarted:\n${checked.error}`.split('\n')) this.#say(line);
+      else this.#say(`${service} is not restarted:\n${checked.error}`);
     }
     // After the restarts, so that a new route leads to instances that serve it.
     await this.#updateRoutes(changed);
   }
 
   async #inspectConfig(): Promise<void> {
-    const { files, error } = await inspectConfig(this.#configFile);
+    const { files, error } = await inspectConfig(this.#options.configFile);
     this.#config = { files: [...new Set([...files, ...this.#config.files])], error };
     this.#watch(this.#config.files);
   }
@@ -132,22 +132,21 @@ export class Watcher {
     const { files, error } = this.#config;
     const isCause = (file: string): boolean =>
       files.includes(file) || (error !== undefined && isModule(file));
-    if (routes === undefined || this.#isStopping() || ![...changed].some(isCause)) return;
+    if (routes === undefined || this.#options.isStopping() || ![...changed].some(isCause)) return;
     await this.#inspectConfig();
-    const gateway = await loadGateway(this.#configFile, systems);
+    const gateway = await loadGateway(this.#options.configFile, systems);
     if (typeof gateway === 'string') {
-      for (const line of `The gateway keeps its routes:\n${gateway}`.split('\n')) this.#say(line);
+      this.#say(`The gateway keeps its routes:\n${gateway}`);
     } else if (routes.write(gateway)) this.#say('The gateway gets the new routes.');
   }
 
   async #restart(service: string, file: string): Promise<void> {
     this.#say(`${file} has changed: restarting ${service}.`);
-    const registry = this.#fleet.members.find(({ spec }) => spec.role === 'registry');
     const members = (this.#services.get(service) ?? []).filter(({ view }) => view.state !== 'stopped');
     // Broken instances first, so that the last one that serves is never stopped before them.
     const isReady = ({ view }: Member): number => Number(view.state === 'ready');
     const ordered = members.toSorted((one, other) => isReady(one) - isReady(other));
-    const failed = (await actOnAll(ordered, 'restart', registry)).filter(({ ok }) => !ok);
+    const failed = (await actOnAll(ordered, 'restart', this.#fleet.registry)).filter(({ ok }) => !ok);
     for (const { text } of failed) this.#say(text);
     if (failed.length === 0) this.#say(`${service} runs the new code.`);
   }
