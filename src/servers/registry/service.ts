@@ -17,7 +17,7 @@ import {
   type RegistryStore,
   serviceName,
 } from '../../network/registry/index.ts';
-import { addClassicRegistration, type ClassicForm, type EndProbing } from './classic/routes.ts';
+import { addClassicRegistration, type ClassicForm } from './classic/routes.ts';
 import { openStore, type StoreSettings } from './open-store.ts';
 import { listOf, putInto, removeFrom } from './store-calls.ts';
 import { WatchStreams } from './watch-streams.ts';
@@ -44,14 +44,10 @@ export function registryService(options: RegistryServiceOptions = {}): ServiceDe
       });
       const classic = await addClassicRegistration(app, store, context, enrolments);
       addReadRoutes(app, store, streams, classic);
-      addWriteRoutes(app, store, context, classic.endProbing);
+      addWriteRoutes(app, store, context, classic);
       context.onDrain(() => streams.close());
     },
   });
-}
-
-interface Named {
-  readonly Params: { readonly service: string };
 }
 
 interface Identified {
@@ -80,7 +76,7 @@ function addReadRoutes(
     return { revision: position.revision, warming, held, probesHeld: classic.held(), services };
   });
 
-  app.get<Named>('/v1/services/:service', async ({ params }) => {
+  app.get<{ Params: { service: string } }>('/v1/services/:service', async ({ params }) => {
     const { position, warming, instances } = await listOf(store, readService(params.service));
     return { revision: position.revision, warming, instances: instances.map(({ instance }) => instance) };
   });
@@ -100,7 +96,7 @@ function addWriteRoutes(
   app: FastifyInstance,
   store: RegistryStore,
   { requireCaller }: ServiceContext,
-  endProbing: EndProbing,
+  { endProbing }: ClassicForm,
 ): void {
   const internal = { onRequest: requireCaller('*') };
 

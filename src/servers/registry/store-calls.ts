@@ -1,10 +1,12 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 import {
   type Listing,
+  type ListOutcome,
   limits,
   type PutOutcome,
   type PutRequest,
   type RegistryStore,
+  type RemoveOutcome,
   type RemoveRequest,
   type Unavailable,
 } from '../../network/registry/index.ts';
@@ -18,9 +20,7 @@ export async function putInto(
   store: RegistryStore,
   request: PutRequest,
 ): Promise<{ readonly revision: number; readonly leaseMs: number }> {
-  const { promise, resolve } = Promise.withResolvers<PutOutcome>();
-  store.put(request, resolve);
-  const outcome = available(await promise);
+  const outcome = await callStore<PutOutcome>((done) => store.put(request, done));
   if (outcome.result === 'listed') return { revision: outcome.revision, leaseMs: outcome.leaseMs };
   if (outcome.result === 'full') {
     const text = fullTexts[outcome.bound];
@@ -50,31 +50,23 @@ export async function removeFrom(
   store: RegistryStore,
   request: RemoveRequest,
 ): Promise<{ readonly removed: boolean; readonly revision: number }> {
-  const { promise, resolve } =
-    Promise.withResolvers<Parameters<Parameters<RegistryStore['remove']>[1]>[0]>();
-  store.remove(request, resolve);
-  const { removed, revision } = available(await promise);
+  const { removed, revision } = await callStore<RemoveOutcome>((done) => store.remove(request, done));
   return { removed, revision };
 }
 
 /** Lists the instances of one service, or of all. */
-export async function listOf(store: RegistryStore, service: string | undefined): Promise<Listing> {
-  const { promise, resolve } = Promise.withResolvers<Listing | Unavailable>();
-  store.list(service, resolve);
-  return available(await promise);
+export function listOf(store: RegistryStore, service: string | undefined): Promise<Listing> {
+  return callStore<ListOutcome>((done) => store.list(service, done));
 }
 
 export function storeUnavailable(why: string): HoldfastError {
   return new HoldfastError('unavailable', why, { retryAfterMs: limits.backoffMaxMs });
 }
 
-function available<Outcome extends { readonly result: string }>(
-  outcome: Outcome | Unavailable,
-): Exclude<Outcome, Unavailable> {
-  if (isUnavailable(outcome)) throw storeUnavailable(outcome.why);
+async function callStore<Outcome extends PutOutcome | RemoveOutcome | ListOutcome>(
+  call: (done: (outcome: Outcome) => void) => void,
+): Promise<Exclude<Outcome, Unavailable>> {
+  const outcome = await new Promise<Outcome>(call);
+  if (outcome.result === 'unavailable') throw storeUnavailable(outcome.why);
   return outcome as Exclude<Outcome, Unavailable>;
-}
-
-function isUnavailable(outcome: { readonly result: string }): outcome is Unavailable {
-  return outcome.result === 'unavailable';
 }

@@ -41,10 +41,6 @@ export class WatchStreams {
     this.#options = options;
   }
 
-  get size(): number {
-    return this.#watches.size;
-  }
-
   /**
    * Throws before any response is sent when there are too many streams, when the registry is about to stop,
    * or when its store cannot be watched.

@@ -13,7 +13,7 @@ import type { Enrolment, Enrolments, StorageFailure } from './enrolments.ts';
 import { limits } from './limits.ts';
 import { OneAtATime } from './one-at-a-time.ts';
 import { isProbed, listedBy, putProbed, refusal, unknown } from './probed-listing.ts';
-import { Probing } from './probing.ts';
+import { Probing, type ProbingResult } from './probing.ts';
 import { mayBeClassic, type Registration } from './registration.ts';
 import { TakeBacks } from './take-backs.ts';
 
@@ -75,12 +75,9 @@ export class ClassicRegistry {
     this.#enrolments = enrolments;
     this.#takeBacks = new TakeBacks(enrolments);
     this.#refreshMs = refreshMs ?? limits.refreshMs;
-    this.#probing = new Probing(host, {
-      onAlive: (id) => this.#onAlive(id),
-      onHeld: (id) => this.#onHeld(id),
-      onReport: (report) => this.#onReport(report),
-      onUnlist: (id, failures, why) => this.#onUnlist(id, failures, why),
-      onForget: (id, failingMs, why) => this.#onForget(id, failingMs, why),
+    this.#probing = new Probing(host, (result) => {
+      if (result.type === 'report') this.#log.warn({ error: reportText(result.report) });
+      else void this.#apply(result);
     });
   }
 
@@ -130,11 +127,7 @@ export class ClassicRegistry {
     const added = await this.#enrolments.add(enrolment);
     if (added.result === 'failed' && added.isUnsure) this.#takeBacks.add(enrolment, before);
     if (added.result !== 'added') return added;
-    const enrolled: Enrolled = {
-      enrolment,
-      incarnation: enrolment.incarnation,
-      standing: 'listed',
-    };
+    const enrolled: Enrolled = { enrolment, incarnation: enrolment.incarnation, standing: 'listed' };
     const outcome = await this.#put(enrolled);
     if (outcome.result !== 'listed' && !adopt(enrolled, outcome)) {
       await this.#undo(enrolment, before);
@@ -176,10 +169,28 @@ export class ClassicRegistry {
     this.#probing.stop(id);
   }
 
-  #onAlive(id: string): void {
-    const enrolled = this.#enrolled.get(id);
+  async #apply(result: Exclude<ProbingResult, { readonly type: 'report' }>): Promise<void> {
+    const enrolled = this.#enrolled.get(result.id);
     if (enrolled === undefined) return;
-    this.#renew(enrolled).catch((error: unknown) => this.#failed(enrolled, error));
+    try {
+      switch (result.type) {
+        case 'put':
+          return await this.#renew(enrolled);
+        case 'keep':
+          // No new listing is made: a failing instance that another registry unlisted must not return.
+          if (enrolled.standing === 'listed' && enrolled.incarnation !== undefined)
+            await this.#put(enrolled);
+          return;
+        case 'unlist':
+          return this.#unlist(enrolled, result.failures, result.why);
+        case 'forget': {
+          const hours = Math.round(result.failingMs / 3_600_000);
+          return await this.#giveUp(enrolled, `it failed for ${hours} hours: ${result.why}`);
+        }
+      }
+    } catch (error) {
+      this.#log.error({ of: enrolled.enrolment.service, instance: result.id, error: describeError(error) });
+    }
   }
 
   async #renew(enrolled: Enrolled): Promise<void> {
@@ -187,13 +198,13 @@ export class ClassicRegistry {
     const outcome = await this.#put(enrolled);
     // An unavailable store reports that itself. The next successful probe retries.
     if (outcome.result === 'unavailable' || !this.#isCurrent(enrolled)) return;
-    if (outcome.result === 'listed' || adopt(enrolled, outcome)) this.#stands(enrolled, 'listed');
+    if (outcome.result === 'listed' || adopt(enrolled, outcome)) this.#setStanding(enrolled, 'listed');
     else if (outcome.result === 'fenced' && outcome.by !== undefined) {
       await this.#giveUp(enrolled, refusal(outcome));
     } else {
       // It was removed through another registry, or the store is full. The next successful probe retries.
       enrolled.incarnation = undefined;
-      this.#stands(enrolled, 'refused', refusal(outcome));
+      this.#setStanding(enrolled, 'refused', refusal(outcome));
     }
   }
 
@@ -218,7 +229,7 @@ export class ClassicRegistry {
   }
 
   /** Logs each change once. */
-  #stands(enrolled: Enrolled, standing: 'listed' | 'refused', why?: string): void {
+  #setStanding(enrolled: Enrolled, standing: 'listed' | 'refused', why?: string): void {
     if (enrolled.standing === standing) return;
     enrolled.standing = standing;
     const { service, id } = enrolled.enrolment;
@@ -227,39 +238,13 @@ export class ClassicRegistry {
     else this.#log.info('listed again', { ...fields, incarnation: enrolled.incarnation });
   }
 
-  /** Neither renews nor lists, because a failing instance that another registry unlisted must not return. */
-  #onHeld(id: string): void {
-    const enrolled = this.#enrolled.get(id);
-    if (enrolled?.standing !== 'listed' || enrolled.incarnation === undefined) return;
-    this.#put(enrolled).catch((error: unknown) => this.#failed(enrolled, error));
-  }
-
-  #onReport(report: ProbingReport): void {
-    const { failing, total } = report;
-    const error =
-      report.type === 'probes-held'
-        ? `${failing} of ${total} probed instances fail together: they stay listed for up to ` +
-          `${report.holdMs / 1000} s, in case it is the network.`
-        : `${failing} of ${total} probed instances are given up after a mass failure of probes.`;
-    this.#log.warn({ error });
-  }
-
-  #onUnlist(id: string, failures: number, why: string): void {
-    const enrolled = this.#enrolled.get(id);
-    if (enrolled === undefined) return;
-    const { service } = enrolled.enrolment;
+  #unlist(enrolled: Enrolled, failures: number, why: string): void {
+    const { service, id } = enrolled.enrolment;
     const { incarnation } = enrolled;
     this.#log.warn('unlisted', { of: service, instance: id, incarnation, failures, why });
     enrolled.standing = 'unlisted';
     enrolled.incarnation = undefined;
     if (incarnation !== undefined) this.#store.remove({ service, id, incarnation }, () => {});
-  }
-
-  #onForget(id: string, failingMs: number, why: string): void {
-    const enrolled = this.#enrolled.get(id);
-    if (enrolled === undefined) return;
-    const text = `it failed for ${Math.round(failingMs / 3_600_000)} hours: ${why}`;
-    this.#giveUp(enrolled, text).catch((error: unknown) => this.#failed(enrolled, error));
   }
 
   async #giveUp(enrolled: Enrolled, why: string): Promise<void> {
@@ -271,21 +256,11 @@ export class ClassicRegistry {
     this.#log.warn({ of: service, instance: id, error: `It is still kept: ${removed.why}.` });
   }
 
-  #failed({ enrolment }: Enrolled, error: unknown): void {
-    this.#log.error({ of: enrolment.service, instance: enrolment.id, error: describeError(error) });
-  }
-
   #refreshLater(): void {
     if (this.#isClosed) return;
-    this.#refreshTimer = this.#host.clock.setTimer(this.#refreshMs, () => {
-      const refreshed = this.#changes.run(() => this.#refresh()) ?? Promise.resolve();
-      refreshed.then(
-        () => this.#refreshLater(),
-        (error: unknown) => {
-          this.#log.error({ error });
-          this.#refreshLater();
-        },
-      );
+    this.#refreshTimer = this.#host.clock.setTimer(this.#refreshMs, async () => {
+      await this.#changes.run(() => this.#refresh())?.catch((error: unknown) => this.#log.error({ error }));
+      this.#refreshLater();
     });
   }
 
@@ -323,6 +298,13 @@ export class ClassicRegistry {
   #put({ enrolment, incarnation }: Enrolled): Promise<PutOutcome> {
     return putProbed(this.#store, enrolment, incarnation ?? enrolment.incarnation);
   }
+}
+
+function reportText(report: ProbingReport): string {
+  const instances = `${report.failing} of ${report.total} probed instances`;
+  if (report.type !== 'probes-held') return `${instances} are given up after a mass failure of probes.`;
+  const hold = `they stay listed for up to ${report.holdMs / 1000} s`;
+  return `${instances} fail together: ${hold}, in case it is the network.`;
 }
 
 /** Adopts the incarnation under which another registry has listed the same instance. */

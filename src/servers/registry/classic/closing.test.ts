@@ -4,12 +4,12 @@ import { EmbeddedStore, type PutOutcome } from '../../../network/registry/index.
 import { host } from '../testing/registry-under-test.ts';
 import { ClassicRegistry } from './classic-registry.ts';
 import type { Enrolment, RemovalOutcome } from './enrolments.ts';
-import { MemoryEnrolments } from './memory-enrolments.ts';
+import { LocalEnrolments } from './local-enrolments.ts';
 import { parseRegistration } from './registration.ts';
 import { ProbedServer } from './testing/classic-under-test.ts';
 
 /** An enrolment store whose removals block until the test releases them. */
-class SlowEnrolments extends MemoryEnrolments {
+class SlowEnrolments extends LocalEnrolments {
   readonly asked = Promise.withResolvers<void>();
   readonly answer = Promise.withResolvers<void>();
 

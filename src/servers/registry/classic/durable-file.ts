@@ -27,8 +27,10 @@ export class DurableFile {
 
   /** Reads up to `bytesMax + 1` bytes. Returns undefined if there is no file. */
   async read(bytesMax: number): Promise<Uint8Array | undefined> {
-    const file = await this.#openIfThere();
-    if (file === undefined) return undefined;
+    const opened = await outcomeOf<DiskFile>((done) => this.#disk.open(this.path, { create: false }, done));
+    if (!opened.ok && opened.failure.kind === 'not-found') return undefined;
+    if (!opened.ok) throw new DiskError(opened.failure);
+    const file = opened.value;
     try {
       return await settled<Uint8Array>((done) => file.read(0, bytesMax + 1, done));
     } finally {
@@ -61,13 +63,6 @@ export class DurableFile {
     await settled<void>((done) => this.#disk.rename(this.path, path, done));
     await settled<void>((done) => this.#disk.syncDirectory(this.#folder, done));
     return path;
-  }
-
-  async #openIfThere(): Promise<DiskFile | undefined> {
-    const opened = await outcomeOf<DiskFile>((done) => this.#disk.open(this.path, { create: false }, done));
-    if (opened.ok) return opened.value;
-    if (opened.failure.kind === 'not-found') return undefined;
-    throw new DiskError(opened.failure);
   }
 
   /** A leftover file is removed first, because after a failed sync on it, later syncs prove nothing. */

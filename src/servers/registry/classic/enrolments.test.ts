@@ -5,20 +5,19 @@ import { describe, expect, it } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { Prng } from '../../../foundation/std/index.ts';
 import { calm, createSimulation, type Simulation } from '../../../verification/simulator/index.ts';
-import { enrolmentsFileName, FileEnrolments } from './file-enrolments.ts';
-import { MemoryEnrolments } from './memory-enrolments.ts';
+import { enrolmentsFileName, LocalEnrolments } from './local-enrolments.ts';
 import { enrolment, enrolmentsAcceptance, fillsUp, kept } from './testing/enrolments-acceptance.ts';
 
 const host = nodeHost({ faultsAllowed: true });
 const settle = <T>(result: Promise<T>): Promise<T> => result;
 const noDamage = () => expect.unreachable('no file is damaged here');
 
-enrolmentsAcceptance('in memory', async () => ({ enrolments: new MemoryEnrolments(), settle }));
+enrolmentsAcceptance('in memory', async () => ({ enrolments: new LocalEnrolments(), settle }));
 
 enrolmentsAcceptance('in a file', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-enrolments-'));
   const data = join(folder, 'made', 'when', 'needed');
-  const reopen = () => FileEnrolments.open(host, data, noDamage);
+  const reopen = () => LocalEnrolments.open(host, data, noDamage);
   const close = () => rmSync(folder, { recursive: true, force: true });
   return { enrolments: await reopen(), reopen, settle, close };
 });
@@ -45,7 +44,7 @@ enrolmentsAcceptance('in a file of a simulated disk', async () => {
   const simulation = createSimulation({ seed: 7 });
   const simulated = simulation.host('registry');
   const run = settleIn(simulation);
-  const open = () => FileEnrolments.open(simulated, '/var/data/registry', noDamage);
+  const open = () => LocalEnrolments.open(simulated, '/var/data/registry', noDamage);
   const reopen = () => {
     simulated.crash('power');
     simulated.restart();
@@ -56,7 +55,7 @@ enrolmentsAcceptance('in a file of a simulated disk', async () => {
 
 describe('enrolments in memory', () => {
   it('refuses enrolments beyond enrolmentsMax', async () => {
-    await fillsUp({ enrolments: new MemoryEnrolments(), settle });
+    await fillsUp({ enrolments: new LocalEnrolments(), settle });
   });
 });
 
@@ -69,7 +68,7 @@ describe('file enrolments under disk failures and power cuts', () => {
     const simulation = createSimulation({ seed, profile: { ...calm, disk } });
     const run = settleIn(simulation);
     const simulated = simulation.host('registry');
-    const open = () => run(FileEnrolments.open(simulated, '/data', noDamage));
+    const open = () => run(LocalEnrolments.open(simulated, '/data', noDamage));
     let enrolments = await open();
     /**
      * The allowed states: one after an acknowledgement, and several after a failure with an unknown outcome.
@@ -108,7 +107,7 @@ describe('file enrolments under disk failures and power cuts', () => {
     const simulation = createSimulation({ seed: 1 });
     const run = settleIn(simulation);
     const simulated = simulation.host('registry');
-    const enrolments = await run(FileEnrolments.open(simulated, '/data', noDamage));
+    const enrolments = await run(LocalEnrolments.open(simulated, '/data', noDamage));
     await run(enrolments.add(enrolment(1)));
     simulated.setDiskFull(true);
     expect(await run(enrolments.add(enrolment(2)))).toEqual({
@@ -139,7 +138,7 @@ describe('a corrupt enrolments file', () => {
 
   it('detects any bit flip, quarantines the file, and reports its name', async () => {
     await withFolder(async (folder, file) => {
-      const first = await FileEnrolments.open(host, folder, noDamage);
+      const first = await LocalEnrolments.open(host, folder, noDamage);
       await first.add(enrolment(1));
       const whole = readFileSync(file);
       const prng = new Prng(3);
@@ -149,7 +148,7 @@ describe('a corrupt enrolments file', () => {
         damaged[at] = (damaged[at] ?? 0) ^ (1 << prng.below(8));
         writeFileSync(file, damaged);
         const reports: { file: string; keptAs: string }[] = [];
-        const enrolments = await FileEnrolments.open(host, folder, (report) => reports.push(report));
+        const enrolments = await LocalEnrolments.open(host, folder, (report) => reports.push(report));
         expect(await kept({ enrolments, settle }), `byte ${at}`).toEqual([]);
         expect(reports).toEqual([{ file, keptAs: expect.stringContaining(`${file}.damaged-`) }]);
         expect(readFileSync(reports[0]?.keptAs ?? '')).toEqual(damaged);
@@ -170,14 +169,14 @@ describe('a corrupt enrolments file', () => {
     ['other JSON', () => Buffer.from('{"version":1}')],
   ])('detects a file that is %s, and keeps accepting registrations', async (_, damage) => {
     await withFolder(async (folder, file) => {
-      const first = await FileEnrolments.open(host, folder, noDamage);
+      const first = await LocalEnrolments.open(host, folder, noDamage);
       await first.add(enrolment(1));
       writeFileSync(file, damage(readFileSync(file)));
       const reports: unknown[] = [];
-      const enrolments = await FileEnrolments.open(host, folder, (report) => reports.push(report));
+      const enrolments = await LocalEnrolments.open(host, folder, (report) => reports.push(report));
       expect(reports).toHaveLength(1);
       expect(await enrolments.add(enrolment(2))).toEqual({ result: 'added' });
-      const again = await FileEnrolments.open(host, folder, noDamage);
+      const again = await LocalEnrolments.open(host, folder, noDamage);
       expect(await kept({ enrolments: again, settle })).toEqual([enrolment(2)]);
     });
   });
@@ -186,7 +185,7 @@ describe('a corrupt enrolments file', () => {
     await withFolder(async (folder) => {
       const notFolder = join(folder, 'file');
       writeFileSync(notFolder, '');
-      await expect(FileEnrolments.open(host, notFolder, noDamage)).rejects.toThrow(
+      await expect(LocalEnrolments.open(host, notFolder, noDamage)).rejects.toThrow(
         /^The registrations in .*classic-enrolments\.json cannot be read: make it readable, or/,
       );
     });

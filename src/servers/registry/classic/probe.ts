@@ -26,30 +26,24 @@ export function probe(
     headersTimeout: 0,
     bodyTimeout: 0,
   });
-  const givenUp = new AbortController();
+  let isEnded = false;
   const end = (): void => {
-    // An error on closing no longer affects the result.
+    isEnded = true;
+    // This aborts a request in flight. An error on closing no longer affects the result.
     client.destroy().catch(() => {});
   };
-  requestStatus(client, givenUp.signal).then((outcome) => {
+  requestStatus(client).then((outcome) => {
+    if (isEnded) return;
     end();
-    if (!givenUp.signal.aborted) done(outcome);
+    done(outcome);
   });
-  return () => {
-    givenUp.abort();
-    end();
-  };
+  return end;
 }
 
-async function requestStatus(client: Client, signal: AbortSignal): Promise<ProbeOutcome> {
+async function requestStatus(client: Client): Promise<ProbeOutcome> {
   try {
-    const { statusCode, body } = await client.request({
-      method: 'GET',
-      path: probePath,
-      signal,
-      reset: true,
-    });
-    await body.dump({ limit: limits.probeResponseBytesMax, signal });
+    const { statusCode, body } = await client.request({ method: 'GET', path: probePath, reset: true });
+    await body.dump({ limit: limits.probeResponseBytesMax });
     return statusCode >= 200 && statusCode < 300
       ? { ok: true }
       : { ok: false, why: `it responded with ${statusCode}` };

@@ -19,9 +19,9 @@ export function putProbed(
 ): Promise<PutOutcome> {
   const metadata = { [probedKey]: probePath };
   const instance = { id, incarnation, host, port, state: 'ready', weight: 1, metadata } as const;
-  const { promise, resolve } = Promise.withResolvers<PutOutcome>();
-  store.put({ service, instance, leaseMs: registryLimits.probeLeaseMs }, resolve);
-  return promise;
+  return new Promise((done) =>
+    store.put({ service, instance, leaseMs: registryLimits.probeLeaseMs }, done),
+  );
 }
 
 /** The result when the store is temporarily unreadable. */
@@ -32,9 +32,7 @@ export async function listedBy(
   store: RegistryStore,
   { service, id }: Enrolment,
 ): Promise<Instance | undefined | typeof unknown> {
-  const { promise, resolve } = Promise.withResolvers<ListOutcome>();
-  store.list(service, resolve);
-  const outcome = await promise;
+  const outcome = await new Promise<ListOutcome>((done) => store.list(service, done));
   if (outcome.result === 'unavailable') return unknown;
   return outcome.instances.find(({ instance }) => instance.id === id)?.instance;
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import type { Variables } from '../../../application/service/index.ts';
 import type { RegistryUnderTest } from '../testing/registry-under-test.ts';
-import { enrolmentsFileName } from './file-enrolments.ts';
+import { enrolmentsFileName } from './local-enrolments.ts';
 import { listed, ProbedServer, register, startRegistry } from './testing/classic-under-test.ts';
 import { onStage } from './testing/on-stage.ts';
 

@@ -1,23 +1,15 @@
 import type { Host, Timer } from '../../../foundation/host/index.ts';
-import { drive, unreachable } from '../../../foundation/std/index.ts';
+import { drive } from '../../../foundation/std/index.ts';
 import {
   type ProbesHeld,
   ProbingCore,
   type ProbingEffect,
   type ProbingEvent,
-  type ProbingReport,
 } from '../../../network/registry/index.ts';
 import { probe } from './probe.ts';
 
-/** Receives the results of probing an instance. */
-export interface ProbingListener {
-  onAlive(id: string): void;
-  /** Called when an instance fails its probe but stays listed for now. */
-  onHeld(id: string): void;
-  onUnlist(id: string, failures: number, why: string): void;
-  onForget(id: string, failingMs: number, why: string): void;
-  onReport(report: ProbingReport): void;
-}
+/** The effects of the probing core that concern the listing of instances. */
+export type ProbingResult = Exclude<ProbingEffect, { readonly type: 'probe' | 'cancel' | 'wake' }>;
 
 interface Target {
   readonly host: string;
@@ -27,7 +19,7 @@ interface Target {
 /** Drives the probing core: its requests and its single timer. */
 export class Probing {
   readonly #host: Host;
-  readonly #listener: ProbingListener;
+  readonly #onResult: (result: ProbingResult) => void;
   readonly #core: ProbingCore;
   readonly #step: (event: ProbingEvent) => void;
   readonly #targets = new Map<string, Target>();
@@ -35,9 +27,9 @@ export class Probing {
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(host: Host, listener: ProbingListener) {
+  constructor(host: Host, onResult: (result: ProbingResult) => void) {
     this.#host = host;
-    this.#listener = listener;
+    this.#onResult = onResult;
     this.#core = new ProbingCore({ seed: host.random.u32() });
     this.#step = drive(this.#core, (effect) => this.#run(effect));
   }
@@ -65,7 +57,7 @@ export class Probing {
   close(): void {
     this.#isClosed = true;
     this.#timer?.cancel();
-    for (const giveUp of this.#inFlight.values()) giveUp();
+    for (const cancel of this.#inFlight.values()) cancel();
     this.#inFlight.clear();
   }
 
@@ -79,39 +71,24 @@ export class Probing {
         this.#inFlight.get(effect.probe)?.();
         this.#inFlight.delete(effect.probe);
         return;
-      case 'put':
-        this.#listener.onAlive(effect.id);
-        return;
-      case 'keep':
-        this.#listener.onHeld(effect.id);
-        return;
-      case 'report':
-        this.#listener.onReport(effect.report);
-        return;
-      case 'unlist':
-        this.#listener.onUnlist(effect.id, effect.failures, effect.why);
-        return;
-      case 'forget':
-        this.#targets.delete(effect.id);
-        this.#listener.onForget(effect.id, effect.failingMs, effect.why);
-        return;
       case 'wake':
         this.#wakeAt(effect.atMs);
         return;
       default:
-        unreachable(effect);
+        if (effect.type === 'forget') this.#targets.delete(effect.id);
+        this.#onResult(effect);
     }
   }
 
   #probe(id: string, number: number): void {
     const target = this.#targets.get(id);
     if (target === undefined) return;
-    const giveUp = probe(target, (outcome) => {
+    const cancel = probe(target, (outcome) => {
       this.#inFlight.delete(number);
       if (this.#isClosed) return;
       this.#step({ type: 'probed', id, probe: number, nowMs: this.#nowMs(), outcome });
     });
-    this.#inFlight.set(number, giveUp);
+    this.#inFlight.set(number, cancel);
   }
 
   #wakeAt(atMs: number | undefined): void {

@@ -18,15 +18,11 @@ export interface Registration {
 
 /** Throws `invalid_argument` for an invalid registration. */
 export function parseRegistration(body: unknown): Registration {
-  const { host: sentHost, type: sentType } = fieldsOf(body);
+  const { host: sentHost, type: sentType } = Object(body) as Record<string, unknown>;
   if (!isText(sentHost) || !isText(sentType)) throw invalid('Host and service type are required.');
   const service = parseType(sentType);
   const { host, port } = parseHost(sentHost);
   return { sentHost, sentType, service, id: idOf(service, `${host}:${port}`), host, port };
-}
-
-function fieldsOf(body: unknown): { readonly host?: unknown; readonly type?: unknown } {
-  return typeof body === 'object' && body !== null ? body : {};
 }
 
 function isText(value: unknown): value is string {
@@ -56,10 +52,10 @@ function parseHost(text: string): { readonly host: string; readonly port: number
     const form = 'it must be a name or an address, perhaps with a port, such as 127.0.0.1:8200';
     throw invalid(`The host ${quoted(text)} is not possible: ${form}.`);
   }
-  if (isUnspecified(host)) {
-    const text0 = `The host ${quoted(text)} stands for every address of a machine: give one to call it by.`;
-    throw invalid(text0);
-  }
+  if (isUnspecified(host))
+    throw invalid(
+      `The host ${quoted(text)} stands for every address of a machine: give one to call it by.`,
+    );
   return { host, port };
 }
 

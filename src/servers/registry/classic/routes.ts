@@ -9,9 +9,8 @@ import {
 import { KeylessAccess } from './access.ts';
 import { ClassicRegistry, type RegisterOutcome } from './classic-registry.ts';
 import type { Enrolments, StorageFailure } from './enrolments.ts';
-import { FileEnrolments } from './file-enrolments.ts';
 import { limits } from './limits.ts';
-import { MemoryEnrolments } from './memory-enrolments.ts';
+import { LocalEnrolments } from './local-enrolments.ts';
 import { parseRegistration } from './registration.ts';
 
 /**
@@ -41,35 +40,35 @@ export async function addClassicRegistration(
   context.onDrain(() => void classic.close());
   app.addHook('onClose', () => classic.close());
   addRoute(app, classic, access, context);
-  const endProbing: EndProbing = async (service, id, incarnation) => {
-    const ended = await classic.end(service, id, incarnation);
-    if (typeof ended !== 'boolean') throw storageError(ended);
-    return ended;
+  return {
+    held: () => classic.held,
+    async endProbing(service, id, incarnation) {
+      const ended = await classic.end(service, id, incarnation);
+      if (typeof ended !== 'boolean') throw storageError(ended);
+      return ended;
+    },
   };
-  return { endProbing, held: () => classic.held };
 }
 
 /** What the registry's other routes need from classic registration. */
 export interface ClassicForm {
-  readonly endProbing: EndProbing;
   /** Set during self-preservation, while most instances fail their probes together and stay listed. */
-  readonly held: () => ProbesHeld | undefined;
+  held(): ProbesHeld | undefined;
+  /**
+   * Must be called before an instance is removed, or its next probe would list it again. Ends the probing if
+   * the given incarnation is the listed one, or none is listed, and returns whether it did. Throws
+   * `unavailable` if that could not be stored: then nothing has changed, or the error says that it may have.
+   */
+  endProbing(service: string, id: string, incarnation: string): Promise<boolean>;
 }
-
-/**
- * Must be called before an instance is removed, or its next probe would list it again. Ends the probing if
- * the given incarnation is the listed one, or none is listed, and returns whether it did. Throws
- * `unavailable` if that could not be stored: then nothing has changed, or the error says that it may have.
- */
-export type EndProbing = (service: string, id: string, incarnation: string) => Promise<boolean>;
 
 const labWarning =
   'AUTH=lab: ANY CLIENT that reaches this registry may register instances of this machine, and those of ' +
   'REGISTER_ALLOW, without a key. They are sent what users send, passwords too. Never use it outside a lab.';
 
 async function openEnrolments({ env, host, log }: ServiceContext): Promise<Enrolments> {
-  if (env.dataFolder === undefined) return new MemoryEnrolments();
-  return FileEnrolments.open(host, env.dataFolder, ({ file, keptAs }) => {
+  if (env.dataFolder === undefined) return new LocalEnrolments();
+  return LocalEnrolments.open(host, env.dataFolder, ({ file, keptAs }) => {
     const error = `${file} is damaged: what was registered in the classic form has to register again.`;
     log.error({ error, kept_as: keptAs });
   });
@@ -82,35 +81,26 @@ function addRoute(
   context: ServiceContext,
 ): void {
   const withKey = new WeakSet<FastifyRequest>();
-  app.post(
-    '/register',
-    {
-      onSend: errorsAsDetail,
-      // Outside lab mode, the body is not even read without the key.
-      onRequest: async function (request, reply) {
-        if (await hasKey(context, this, request, reply)) withKey.add(request);
-        else if (!access.isLab) throw keyRequired(context);
-      },
-    },
-    async (request, reply) => {
-      // A web page in a local browser could send this request too. Browsers reveal that by sending Origin.
-      const isFromPage = request.headers.origin !== undefined;
-      if (!withKey.has(request) && isFromPage) throw fromPage();
-      const registration = parseRegistration(request.body);
-      if (!withKey.has(request) && !access.mayRegister(registration.host)) throw notAllowed();
-      checkClaim(request, registration.service);
-      const outcome = await classic.register(registration);
-      const failure = problem(outcome);
-      if (failure === 'no room') {
-        return reply
-          .code(507)
-          .send({ detail: 'There is no disk space to store the registration: nothing has changed.' });
-      }
-      if (failure !== undefined) throw failure;
-      const { sentHost, sentType } = registration;
-      return { message: `Service registered: ${sentHost} as ${sentType}` };
-    },
-  );
+  // Outside lab mode, the body is not even read without the key.
+  const onRequest = async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
+    if (await hasKey(context, app, request, reply)) withKey.add(request);
+    else if (!access.isLab) throw keyRequired(context);
+  };
+  app.post('/register', { onRequest, onSend: errorsAsDetail }, async (request, reply) => {
+    // A web page in a local browser could send this request too. Browsers reveal that by sending Origin.
+    const isFromPage = request.headers.origin !== undefined;
+    if (!withKey.has(request) && isFromPage) throw fromPage();
+    const registration = parseRegistration(request.body);
+    if (!withKey.has(request) && !access.mayRegister(registration.host)) throw notAllowed();
+    checkClaim(request, registration.service);
+    const outcome = await classic.register(registration);
+    if (outcome.result === 'failed' && outcome.noRoom) {
+      const detail = 'There is no disk space to store the registration: nothing has changed.';
+      return reply.code(507).send({ detail });
+    }
+    if (outcome.result !== 'registered') throw registrationError(outcome);
+    return { message: `Service registered: ${registration.sentHost} as ${registration.sentType}` };
+  });
 }
 
 /** Whether there is a cluster key, and the request carries it. */
@@ -157,9 +147,8 @@ function notAllowed(): HoldfastError {
   return new HoldfastError('unauthenticated', text);
 }
 
-function problem(outcome: RegisterOutcome): HoldfastError | 'no room' | undefined {
-  if (outcome.result === 'registered') return undefined;
-  if (outcome.result === 'failed') return outcome.noRoom ? 'no room' : storageError(outcome);
+function registrationError(outcome: Exclude<RegisterOutcome, { result: 'registered' }>): HoldfastError {
+  if (outcome.result === 'failed') return storageError(outcome);
   if (outcome.result === 'unavailable') {
     return new HoldfastError('unavailable', outcome.why, { retryAfterMs: limits.retryAfterMs });
   }

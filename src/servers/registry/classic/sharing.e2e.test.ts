@@ -3,7 +3,7 @@ import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { EmbeddedStore, type ListOutcome } from '../../../network/registry/index.ts';
 import { host } from '../testing/registry-under-test.ts';
 import { ClassicRegistry } from './classic-registry.ts';
-import { MemoryEnrolments } from './memory-enrolments.ts';
+import { LocalEnrolments } from './local-enrolments.ts';
 import { parseRegistration } from './registration.ts';
 import { ProbedServer } from './testing/classic-under-test.ts';
 import { onStage } from './testing/on-stage.ts';
@@ -27,7 +27,7 @@ class Stage {
   async start(): Promise<void> {
     this.server = await ProbedServer.start();
     const log = createLogger({ format: 'text', level: 'info', write: () => {} });
-    const options = { host, log, store: this.store, enrolments: new MemoryEnrolments(), refreshMs: 250 };
+    const options = { host, log, store: this.store, enrolments: new LocalEnrolments(), refreshMs: 250 };
     this.first = await ClassicRegistry.start(options);
     this.second = await ClassicRegistry.start(options);
   }

@@ -17,17 +17,18 @@ import { OneAtATime } from './one-at-a-time.ts';
 export const enrolmentsFileName = 'classic-enrolments.json';
 
 /**
- * Enrolments in one file of the process's data folder, replaced as a whole with each change: a crash leaves
- * the file before or the one after. One process at a time.
+ * The enrolments of one process. Those that `open` returns are also kept in a file of its data folder, which
+ * is replaced as a whole with each change: a crash leaves the old version or the new one.
  */
-export class FileEnrolments implements Enrolments {
-  readonly #file: DurableFile;
+export class LocalEnrolments implements Enrolments {
+  readonly #file: DurableFile | undefined;
   readonly #changes = new OneAtATime(limits.changesWaitingMax);
   #byId: ReadonlyMap<string, Enrolment>;
   /** The file may differ from memory, because a change was written but is not known to be durable. */
   #isUnsure = false;
 
-  private constructor(file: DurableFile, enrolments: readonly Enrolment[]) {
+  /** Without a file, the enrolments are lost when the process exits. */
+  constructor(file?: DurableFile, enrolments: readonly Enrolment[] = []) {
     this.#file = file;
     this.#byId = new Map(enrolments.map((enrolment) => [enrolment.id, enrolment]));
   }
@@ -40,16 +41,16 @@ export class FileEnrolments implements Enrolments {
     host: Pick<Host, 'clock' | 'disk'>,
     folder: string,
     onDamage: (report: { readonly file: string; readonly keptAs: string }) => void,
-  ): Promise<FileEnrolments> {
+  ): Promise<LocalEnrolments> {
     const file = new DurableFile(host.disk, folder, enrolmentsFileName);
     try {
       const bytes = await file.read(limits.enrolmentsFileBytesMax);
       const enrolments = bytes === undefined ? [] : decode(bytes);
-      if (enrolments !== undefined) return new FileEnrolments(file, enrolments);
+      if (enrolments !== undefined) return new LocalEnrolments(file, enrolments);
       const stamp = new Date(host.clock.wallMs()).toISOString().replace(/[:.]/g, '-');
       const keptAs = await file.setAside(`${enrolmentsFileName}.damaged-${stamp}`);
       onDamage({ file: file.path, keptAs });
-      return new FileEnrolments(file, []);
+      return new LocalEnrolments(file);
     } catch (cause) {
       if (!(cause instanceof DiskError)) throw cause;
       const text = `The registrations in ${file.path} cannot be read: make it readable, or move it away.`;
@@ -94,6 +95,7 @@ export class FileEnrolments implements Enrolments {
   }
 
   async #write(enrolments: ReadonlyMap<string, Enrolment>): Promise<StorageFailure | undefined> {
+    if (this.#file === undefined) return undefined;
     const bytes = Buffer.from(encodeEnrolments([...enrolments.values()]));
     try {
       await this.#file.replace(bytes, () => {
