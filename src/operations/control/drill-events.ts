@@ -3,28 +3,22 @@ import type { HealResponse } from './wire.ts';
 
 /**
  * An event of a running drill, one JSON object per line. `holdfast drill --json` prints it, and `up` forwards
- * it to subscribers.
+ * it to subscribers. `atMs` is in milliseconds since the Unix epoch.
  */
-export type DrillEvent = Stamped &
-  (
-    | { readonly type: 'begun'; readonly drill: string; readonly system: string }
-    /** The last phase is repeated as a heartbeat while it lasts. */
-    | { readonly type: 'phase'; readonly phase: Phase }
-    /** A fault was injected or removed. The text is one sentence. */
-    | { readonly type: 'broken' | 'healed'; readonly text: string }
-    /** No samples are sent during the checks. */
-    | ({ readonly type: 'figures' } & ClientSample)
-    | { readonly type: 'verdict'; readonly report: DrillReport }
-    /**
-     * Sent by `up`, after it has removed the faults it could, when the drill's client left without a verdict.
-     */
-    | ({ readonly type: 'abandoned' } & HealResponse)
-  );
-
-interface Stamped {
-  /** Milliseconds since the Unix epoch. */
-  readonly atMs: number;
-}
+export type DrillEvent = { readonly atMs: number } & (
+  | { readonly type: 'begun'; readonly drill: string; readonly system: string }
+  /** The last phase is repeated as a heartbeat while it lasts. */
+  | { readonly type: 'phase'; readonly phase: Phase }
+  /** A fault was injected or removed. The text is one sentence. */
+  | { readonly type: 'broken' | 'healed'; readonly text: string }
+  /** No samples are sent during the checks. */
+  | ({ readonly type: 'figures' } & ClientSample)
+  | { readonly type: 'verdict'; readonly report: DrillReport }
+  /**
+   * Sent by `up`, after it has removed the faults it could, when the drill's client left without a verdict.
+   */
+  | ({ readonly type: 'abandoned' } & HealResponse)
+);
 
 export type Phase = 'warming-up' | 'breaking' | 'healing' | 'calming-down' | 'checking';
 

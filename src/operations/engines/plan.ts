@@ -39,24 +39,16 @@ export async function planEngines(
     throw new HoldfastError('failed_precondition', text);
   }
   const programs = findPrograms(engines, path);
-  const layout = await openLayout(
-    dataFolder,
-    processes.map(({ port }) => port),
-  );
+  const reserved = processes.map(({ port }) => port);
+  const layout = await openLayout(dataFolder, reserved);
   chmodSync(enginesFolder(dataFolder), 0o755);
   const account = chooseAccount([enginesFolder(dataFolder), ...Object.values(programs).filter(Boolean)]);
   if (engines.includes('postgres')) beginBootstrap(dataFolder);
   const nodes = kinds.flatMap((engine) => layout[engine].map((ports, index) => ({ engine, index, ports })));
+  const databases = usersOf('postgres');
   return {
     specs: nodes.map(({ engine, index, ports }) => {
-      const order: NodeOrder = {
-        engine,
-        index,
-        dataFolder,
-        programs,
-        account,
-        databases: usersOf('postgres'),
-      };
+      const order: NodeOrder = { engine, index, dataFolder, programs, account, databases };
       return {
         role: 'engine',
         service: engine,

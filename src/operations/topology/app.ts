@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import type { Config, Service, ServiceOf, ServiceOverride, System } from './config.ts';
 import { withContractRoutes } from './contracts.ts';
-import type { SystemDrill } from './drill.ts';
+import type { Clients, DrillContext, SystemDrill } from './drill.ts';
 import type { Route } from './gateway.ts';
 import type { DataPath } from './problem.ts';
 
@@ -132,17 +132,15 @@ function withApp(config: AnyConfig): Expanded {
       ?.prefix,
     health: service.command === undefined ? '/health' : service.health,
   }));
+  const startClients = async (context: DrillContext): Promise<Clients> =>
+    (await import('./health-drill.ts')).startHealthClients(probes, context);
   const app: System = {
     name,
     summary: 'the services that the config lists',
     services: Object.fromEntries(own.map(([name, service]) => [name, planned(service)])),
     routes: routed,
     scenario,
-    drill:
-      drill ??
-      (scenario
-        ? undefined
-        : { clients: async () => (await import('./health-drill.ts')).healthDrill(probes) }),
+    drill: drill ?? (scenario ? undefined : { clients: async () => ({ startClients }) }),
     try:
       tries ??
       probes.slice(0, 5).flatMap(({ prefix, health = '/' }) => {

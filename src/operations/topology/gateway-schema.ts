@@ -10,7 +10,7 @@ import {
   numberUpTo,
   object,
   oneOf,
-  problemsOf,
+  problemsIn,
   record,
   textLike,
   wholeNumber,
@@ -227,13 +227,10 @@ export const gatewayConfig = object('an object { routes }, or a list of routes',
 
 /** @internal Everything that is wrong with a value; it is a GatewayConfig when there is nothing. */
 export function gatewayProblems(value: unknown): Problem[] {
-  const result = gatewayConfig.safeParse(value);
-  if (!result.success) return result.error.issues.flatMap((issue) => problemsOf(issue));
+  const problems = problemsIn(gatewayConfig, value);
+  if (problems.length > 0) return problems;
   const config = value as GatewayConfig;
-  const placed = config.routes.map((route, index) => ({
-    route: { ...config.defaults, ...route },
-    at: ['routes', index],
-  }));
+  const placed = config.routes.map((route, index) => ({ route, at: ['routes', index] }));
   const placedPages = (config.pages ?? []).map((page, index) => ({ page, at: ['pages', index] }));
   return [
     ...authProblems(config.auth, []),

@@ -15,36 +15,32 @@ export interface Probe {
  * The drill clients of an application that brings none: they request each service's health path through the
  * gateway. That shows whether the services stay reachable, and nothing about their data.
  */
-export function healthDrill(probes: readonly Probe[]): {
-  startClients(context: DrillContext): Promise<Clients>;
-} {
+export async function startHealthClients(
+  probes: readonly Probe[],
+  context: DrillContext,
+): Promise<Clients> {
+  const { instancesOf, record } = context;
+  const [gateway] = instancesOf('gateway');
+  const routed = probes.filter(({ prefix }) => prefix !== undefined);
+  if (gateway === undefined || routed.length === 0) {
+    throw new Error('The default drill needs the gateway and a plain route. Add `drill` to the config.');
+  }
+  let isStopped = false;
+  const clients = routed.map(async (probe) => {
+    while (!isStopped) {
+      const startMs = performance.now();
+      record({ client: probe.service, startMs, error: await failureOf(gateway.address, probe) });
+      await setTimeout(limits.probePeriodMs);
+    }
+  });
   return {
-    async startClients({ instancesOf, record }) {
-      const [gateway] = instancesOf('gateway');
-      const routed = probes.filter(({ prefix }) => prefix !== undefined);
-      if (gateway === undefined || routed.length === 0) {
-        throw new Error(
-          'The default drill needs the gateway and a plain route. Add `drill` to the config.',
-        );
-      }
-      let isStopped = false;
-      const clients = routed.map(async (probe) => {
-        while (!isStopped) {
-          const startMs = performance.now();
-          record({ client: probe.service, startMs, error: await failureOf(gateway.address, probe) });
-          await setTimeout(limits.probePeriodMs);
-        }
-      });
-      return {
-        async stop() {
-          isStopped = true;
-          await Promise.all(clients);
-        },
-        async check() {
-          const failures = await Promise.all(routed.map((probe) => failureOf(gateway.address, probe)));
-          return [{ name: 'reachable', counterExample: failures.filter((each) => each !== undefined) }];
-        },
-      };
+    async stop() {
+      isStopped = true;
+      await Promise.all(clients);
+    },
+    async check() {
+      const failures = await Promise.all(routed.map((probe) => failureOf(gateway.address, probe)));
+      return [{ name: 'reachable', counterExample: failures.filter((each) => each !== undefined) }];
     },
   };
 }

@@ -23,28 +23,16 @@ export function layOut(config: Config): Laid[] {
     const main = given?.main ?? new URL(`../../servers/${role}/main.${extension}`, import.meta.url);
     const port = given?.port ?? defaultPorts[role];
     const zone = given !== undefined && 'zone' in given ? given.zone : undefined;
-    const env = given?.env ?? {};
-    const spec = {
-      role,
-      service: role,
-      instance: role,
-      main,
-      port,
-      zone,
-      env,
-      args: [],
-      deploy: given?.deploy,
-    };
+    const { env = {}, deploy } = given ?? {};
+    const spec = { role, service: role, instance: role, main, port, zone, env, args: [], deploy };
     laid.push({ system: undefined, specs: [spec], portsFrom: [role, 'port'] });
   };
   server('registry');
   config.systems.forEach((system, index) => {
     for (const [name, service] of Object.entries(system.services)) {
       const override = config.services?.[name] ?? {};
-      laid.push({
-        system: system.name,
-        ...layOutService(name, service, override, ['systems', index, 'services', name]),
-      });
+      const path = ['systems', index, 'services', name];
+      laid.push({ system: system.name, ...layOutService(name, service, override, path) });
     }
   });
   server('gateway');

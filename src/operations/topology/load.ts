@@ -2,8 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describeError } from '../../foundation/std/index.ts';
-import type { Problem } from './problem.ts';
-import { pathText } from './problem.ts';
+import { type Problem, pathText } from './problem.ts';
 import { checkTopology, type ResolveOptions } from './resolve.ts';
 import type { Topology } from './topology.ts';
 
@@ -25,9 +24,17 @@ export async function loadTopology(
   options: ResolveOptions & { readonly from?: string | undefined } = {},
 ): Promise<LoadedTopology> {
   const from = options.from ?? process.cwd();
-  const imported = await importDefault(file, from);
-  if (!imported.ok) return imported;
-  const resolution = checkTopology(imported.value, options);
+  let config: unknown;
+  try {
+    config = (await import(pathToFileURL(file).href)).default;
+  } catch (error) {
+    return { ok: false, lines: [await describeImportFailure(file, error, from)] };
+  }
+  if (config === undefined) {
+    const hint = 'write `export default defineConfig({ systems: [...] })`';
+    return { ok: false, lines: [`${shown(file, from)}: has no default export: ${hint}`] };
+  }
+  const resolution = checkTopology(config, options);
   if (!resolution.ok) {
     const { problems } = resolution;
     if (problems.every((problem) => problem.asked)) {
@@ -51,7 +58,7 @@ export async function loadTopology(
 }
 
 /** One line for each problem, with its place in the source as far as it can be found. */
-export async function describeProblems(
+async function describeProblems(
   file: string,
   problems: readonly Problem[],
   from: string,
@@ -64,22 +71,6 @@ export async function describeProblems(
     const what = pathText(place.path);
     return `${shown(place.file, from)}${at} ${what === '' ? '' : `${what}: `}${message}`;
   });
-}
-
-type Imported =
-  | { readonly ok: true; readonly value: unknown }
-  | { readonly ok: false; readonly lines: readonly string[] };
-
-async function importDefault(file: string, from: string): Promise<Imported> {
-  let module: { readonly default?: unknown };
-  try {
-    module = (await import(pathToFileURL(file).href)) as { default?: unknown };
-  } catch (error) {
-    return { ok: false, lines: [await describeImportFailure(file, error, from)] };
-  }
-  if (module.default !== undefined) return { ok: true, value: module.default };
-  const hint = 'write `export default defineConfig({ systems: [...] })`';
-  return { ok: false, lines: [`${shown(file, from)}: has no default export: ${hint}`] };
 }
 
 /**

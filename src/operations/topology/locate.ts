@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Expression, ImportDeclaration, Node, ObjectExpression, Property } from 'acorn';
+import type { AnyNode, ImportDeclaration, Property } from 'acorn';
 import { limits } from './limits.ts';
 import type { DataPath } from './problem.ts';
 import { type Position, readSource, type SourceFile, startOf } from './syntax-tree.ts';
@@ -20,93 +20,63 @@ export interface Place {
 }
 
 export function locate(file: string, path: DataPath, atKey = false): Place {
-  const source = readSource(file);
-  const value = source === undefined ? undefined : defaultExport(source);
-  if (source === undefined || value === undefined) return { file, path };
-  const walk = new Walk({ source, node: value });
-  return walk.follow(path, atKey);
+  let spot = defaultExport(readSource(file));
+  if (spot === undefined) return { file, path };
+  const resolver = new Resolver();
+  let fileFrom = 0;
+  for (const [index, key] of path.entries()) {
+    const container: Spot = resolver.resolve(spot);
+    if (container.source.file !== spot.source.file) fileFrom = index;
+    const found = resolver.child(container, key, atKey && index === path.length - 1);
+    spot = found ?? container;
+    if (found === undefined) break;
+  }
+  return { file: spot.source.file, position: startOf(spot.node), path: path.slice(fileFrom) };
 }
 
 /** Returns the imports of a file and their locations. */
 export function importsOf(file: string): { readonly specifier: string; readonly position: Position }[] {
-  return (readSource(file)?.program.body ?? []).flatMap((node) => {
-    if (!('source' in node) || !node.source) return [];
-    const position = startOf(node.source);
-    return position === undefined ? [] : [{ specifier: String(node.source.value), position }];
-  });
+  return (readSource(file)?.program.body ?? [])
+    .flatMap((node) => ('source' in node && node.source) || [])
+    .map((literal) => ({ specifier: String(literal.value), position: startOf(literal) }));
 }
 
 interface Spot {
   readonly source: SourceFile;
-  readonly node: Node;
+  readonly node: AnyNode;
 }
 
-class Walk {
-  #at: Spot;
-  /** The best place so far: the value the walk has reached, in the file it is written in. */
-  #file: string;
-  #position: Position | undefined;
+/** Follows expressions to the literals that they stand for, in a bounded number of steps. */
+class Resolver {
   #steps = 0;
 
-  constructor(start: Spot) {
-    this.#at = start;
-    this.#file = start.source.file;
-    this.#position = startOf(start.node);
-  }
-
-  follow(path: DataPath, atKey: boolean): Place {
-    let fileFrom = 0;
-    for (const [index, key] of path.entries()) {
-      const container = this.#settle(this.#at);
-      if (container.source.file !== this.#file) fileFrom = index;
-      this.#arrive(container);
-      const found = this.#child(container, key);
-      if (found === undefined) break;
-      if (atKey && index === path.length - 1) {
-        this.#arrive({ source: found.source, node: found.key ?? found.node });
-        break;
-      }
-      this.#at = found;
-      this.#arrive(found);
-    }
-    return { file: this.#file, position: this.#position, path: path.slice(fileFrom) };
-  }
-
-  #arrive({ source, node }: Spot): void {
-    this.#file = source.file;
-    this.#position = startOf(node);
-  }
-
   /** Resolves an expression through pass-through calls, constants and imports. */
-  #settle(spot: Spot): Spot {
+  resolve(spot: Spot): Spot {
     const { source, node } = spot;
     if (++this.#steps > limits.filesFollowedMax * 10) return spot;
     if (node.type === 'CallExpression') {
-      const argument = (node as Node & { arguments: Node[] }).arguments[0];
-      const inner = argument && this.#settle({ source, node: argument });
+      const inner = node.arguments[0] && this.resolve({ source, node: node.arguments[0] });
       return inner?.node.type === 'ObjectExpression' ? inner : spot;
     }
-    if (node.type !== 'Identifier') return spot;
-    const meant = meaningOf(source, (node as Node & { name: string }).name);
-    return meant === undefined ? spot : this.#settle(meant);
+    const meant = node.type === 'Identifier' ? meaningOf(source, node.name) : undefined;
+    return meant === undefined ? spot : this.resolve(meant);
   }
 
-  #child(container: Spot, key: string | number): (Spot & { key?: Node }) | undefined {
-    const { source, node } = container;
+  /** Returns an element or a property's value, or with `atKey` the property's key. */
+  child({ source, node }: Spot, key: string | number, atKey: boolean): Spot | undefined {
     if (node.type === 'ArrayExpression' && typeof key === 'number') {
-      const elements = (node as Node & { elements: (Node | null)[] }).elements.slice(0, key + 1);
+      const elements = node.elements.slice(0, key + 1);
       if (elements.some((element) => element?.type === 'SpreadElement')) return undefined;
-      const element = elements[key];
-      return element ? { source, node: element } : undefined;
+      return elements[key] ? { source, node: elements[key] } : undefined;
     }
     if (node.type !== 'ObjectExpression') return undefined;
     // The last property wins, as at run time.
-    for (const property of [...(node as ObjectExpression).properties].reverse()) {
+    for (const property of node.properties.toReversed()) {
       if (property.type === 'SpreadElement') {
-        const found = this.#child(this.#settle({ source, node: property.argument }), key);
+        const found = this.child(this.resolve({ source, node: property.argument }), key, atKey);
         if (found !== undefined) return found;
       } else if (nameOf(property) === String(key)) {
-        return { source, node: property.value, key: property.key };
+        return { source, node: atKey ? property.key : property.value };
       }
     }
     return undefined;
@@ -118,11 +88,9 @@ function nameOf({ computed, key }: Property): string | undefined {
   return key.type === 'Literal' ? String(key.value) : undefined;
 }
 
-function defaultExport({ program }: SourceFile): Node | undefined {
-  for (const node of program.body) {
-    if (node.type === 'ExportDefaultDeclaration') return node.declaration;
-  }
-  return undefined;
+function defaultExport(source: SourceFile | undefined): Spot | undefined {
+  const exported = source?.program.body.find((node) => node.type === 'ExportDefaultDeclaration');
+  return source && exported && { source, node: exported.declaration };
 }
 
 /** Resolves a name in a file to a constant's value or an import. */
@@ -135,7 +103,7 @@ function meaningOf(source: SourceFile, name: string): Spot | undefined {
     const declaration = node.type === 'ExportNamedDeclaration' ? node.declaration : node;
     if (declaration?.type !== 'VariableDeclaration' || declaration.kind !== 'const') continue;
     for (const { id, init } of declaration.declarations) {
-      if (id.type === 'Identifier' && id.name === name && init) return { source, node: init as Expression };
+      if (id.type === 'Identifier' && id.name === name && init) return { source, node: init };
     }
   }
   return undefined;
@@ -150,9 +118,7 @@ function imported(source: SourceFile, node: ImportDeclaration, name: string): Sp
     specifier.type === 'ImportSpecifier' && specifier.imported.type === 'Identifier'
       ? specifier.imported.name
       : 'default';
-  if (wanted !== 'default') return meaningOf(target, wanted);
-  const value = defaultExport(target);
-  return value && { source: target, node: value };
+  return wanted === 'default' ? defaultExport(target) : meaningOf(target, wanted);
 }
 
 function fileOf(from: string, specifier: string): string | undefined {

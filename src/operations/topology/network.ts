@@ -61,10 +61,5 @@ export function networkOf(
 }
 
 /** The name in the certificate of a process under service identity. */
-export const identityOf = ({
-  role,
-  service,
-}: {
-  readonly role: string;
-  readonly service: string;
-}): string => (role === 'console' ? operatorIdentity : service);
+export const identityOf = (spec: { readonly role: string; readonly service: string }): string =>
+  spec.role === 'console' ? operatorIdentity : spec.service;

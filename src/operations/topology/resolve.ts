@@ -7,8 +7,8 @@ import type { GatewayConfig, GatewaySettings, Route, ServicePolicy } from './gat
 import { layOut, portClashes } from './layout.ts';
 import { networkOf } from './network.ts';
 import { type DataPath, type Problem, pathText } from './problem.ts';
-import { authProblems, type PlacedRoute, pageProblems, routeProblems } from './route-problems.ts';
-import { checkShape } from './schema.ts';
+import { authProblems, pageProblems, routeProblems } from './route-problems.ts';
+import { shapeProblems } from './schema.ts';
 import type { ResolvedSystem, Topology } from './topology.ts';
 
 /** @internal */
@@ -35,15 +35,14 @@ export function resolveTopology(config: AnyConfig, options: ResolveOptions = {})
 
 /** @internal Validates and resolves a value of unknown shape, and returns the problems as data. */
 export function checkTopology(value: unknown, options: ResolveOptions = {}): Resolution {
-  const checked = checkShape(value);
-  if (!checked.ok) return checked;
-  const { config, writtenPath } = expandApp(checked.config);
+  const problems = shapeProblems(value);
+  if (problems.length > 0) return { ok: false, problems };
+  // The value itself is used, because zod's copy would lose the identity of functions and URLs.
+  const { config, writtenPath } = expandApp(value as AnyConfig);
   const resolution = resolve(config, options);
   if (resolution.ok) return resolution;
-  return {
-    ok: false,
-    problems: resolution.problems.map((each) => ({ ...each, path: writtenPath(each.path) })),
-  };
+  const written = resolution.problems.map((each) => ({ ...each, path: writtenPath(each.path) }));
+  return { ok: false, problems: written };
 }
 
 function resolve(config: Config, options: ResolveOptions): Resolution {
@@ -109,88 +108,72 @@ function unknownChoices(config: Config, chosen: readonly string[]): Problem[] {
 }
 
 /** Names that would make `holdfast stop <name>` or a route ambiguous. */
-function nameProblems(config: Config): Problem[] {
-  const problems: Problem[] = [];
-  const systems = new Set<string>();
+function* nameProblems({ systems }: Config): Iterable<Problem> {
   const owners = new Map<string, string>();
-  config.systems.forEach((system, index) => {
+  for (const [index, { name: system, services, commands = [], load }] of systems.entries()) {
     const path: DataPath = ['systems', index];
-    if (systems.has(system.name)) {
-      problems.push({ path: [...path, 'name'], message: `two systems are called ${system.name}` });
-    }
-    systems.add(system.name);
-    for (const [service, { api }] of Object.entries(system.services)) {
+    if (systems.findIndex(({ name }) => name === system) !== index)
+      yield { path: [...path, 'name'], message: `two systems are called ${system}` };
+    for (const [service, { api }] of Object.entries(services)) {
       if (api !== undefined && api.name !== service) {
         const message = `is the contract of ${api.name}: callers use that name, so the service needs it too`;
-        problems.push({ path: [...path, 'services', service, 'api'], message });
+        yield { path: [...path, 'services', service, 'api'], message };
       }
       const owner = owners.get(service);
       if (owner !== undefined) {
-        const message = `the systems ${owner} and ${system.name} both define it: give one another name`;
-        problems.push({ path: [...path, 'services', service], atKey: true, message });
+        const message = `the systems ${owner} and ${system} both define it: give one another name`;
+        yield { path: [...path, 'services', service], atKey: true, message };
       }
-      owners.set(service, system.name);
+      owners.set(service, system);
     }
-    const commands = system.commands?.map(({ name }) => name) ?? [];
-    commands.forEach((name, position) => {
-      if (commands.indexOf(name) === position) return;
-      const message = `two commands are called ${name}`;
-      problems.push({ path: [...path, 'commands', position, 'name'], message });
-    });
-    const options = system.load?.options?.map(([flags]) => optionName(flags)) ?? [];
-    options.forEach((name, position) => {
-      if (options.indexOf(name) === position) return;
-      const message = `two options are called --${name}`;
-      problems.push({ path: [...path, 'load', 'options', position], message });
-    });
-  });
-  return problems;
+    for (const [position, name] of repeated(commands.map(({ name }) => name)))
+      yield { path: [...path, 'commands', position, 'name'], message: `two commands are called ${name}` };
+    for (const [position, name] of repeated(load?.options?.map(([flags]) => flags.split(' ')[0]) ?? []))
+      yield { path: [...path, 'load', 'options', position], message: `two options are called ${name}` };
+  }
 }
 
-/** `clients` for `--clients <count>`. */
-function optionName(flags: string): string {
-  return flags.slice(2).split(' ', 1)[0] as string;
+/** Returns the position and the value of each item that occurs earlier too. */
+function repeated<T>(items: readonly T[]): [number, T][] {
+  return [...items.entries()].filter(([position, item]) => items.indexOf(item) !== position);
 }
 
 function referenceProblems(config: Config): Problem[] {
   const services = config.systems.flatMap((system) => Object.keys(system.services));
-  const missing = (name: string): string => {
-    const known =
-      services.length === 0 ? ' No system defines a service.' : ` There are: ${services.join(', ')}.`;
-    return `there is no service ${name}.${didYouMean(name, services) || known}`;
-  };
+  const known =
+    services.length === 0 ? ' No system defines a service.' : ` There are: ${services.join(', ')}.`;
   const problems: Problem[] = [];
-  const refer = (name: string, path: DataPath, atKey?: boolean): void => {
-    if (!services.includes(name)) problems.push({ path, atKey, message: missing(name) });
+  const refer = (name: string | undefined, path: DataPath, atKey?: boolean): void => {
+    if (name === undefined || services.includes(name)) return;
+    problems.push({
+      path,
+      atKey,
+      message: `there is no service ${name}.${didYouMean(name, services) || known}`,
+    });
   };
   for (const name of Object.keys(config.services ?? {})) refer(name, ['services', name], true);
-  const policies = gatewaySettings(config).flatMap(({ settings }) =>
-    Object.entries(settings.services ?? {}),
-  );
+  const sources = gatewaySettings(config);
+  const policies = sources.flatMap(({ settings }) => Object.entries(settings.services ?? {}));
   const external = policies.filter(([, policy]) => policy?.url !== undefined).map(([name]) => name);
-  for (const { settings, at } of gatewaySettings(config)) {
+  for (const { settings, at } of sources) {
     for (const name of Object.keys(settings.services ?? {})) {
       if (!external.includes(name)) refer(name, [...at, 'services', name], true);
     }
-    const issuer = settings.auth?.service;
-    if (issuer !== undefined) refer(issuer, [...at, 'auth', 'service']);
+    refer(settings.auth?.service, [...at, 'auth', 'service']);
   }
-  config.systems.forEach((system, index) => {
-    system.routes?.forEach(({ service }, position) => {
-      if (service === undefined || external.includes(service)) return;
-      refer(service, ['systems', index, 'routes', position, 'service']);
-    });
-    const { stores = [], outages = {}, transactions } = system.drill ?? {};
-    transactions?.participants.forEach((service, position) => {
-      refer(service, ['systems', index, 'drill', 'transactions', 'participants', position]);
-    });
-    stores.forEach((service, position) => {
-      refer(service, ['systems', index, 'drill', 'stores', position]);
-    });
-    for (const [name, service] of Object.entries(outages)) {
-      refer(service, ['systems', index, 'drill', 'outages', name]);
+  for (const [index, { routes = [], drill }] of config.systems.entries()) {
+    for (const [position, { service }] of routes.entries()) {
+      if (!external.includes(service ?? ''))
+        refer(service, ['systems', index, 'routes', position, 'service']);
     }
-  });
+    const at = ['systems', index, 'drill'];
+    for (const [position, service] of drill?.transactions?.participants.entries() ?? [])
+      refer(service, [...at, 'transactions', 'participants', position]);
+    for (const [position, service] of drill?.stores?.entries() ?? [])
+      refer(service, [...at, 'stores', position]);
+    for (const [name, service] of Object.entries(drill?.outages ?? {}))
+      refer(service, [...at, 'outages', name]);
+  }
   return problems;
 }
 
@@ -238,9 +221,7 @@ function gatewayRouteProblems(config: Config): Problem[] {
   const places = config.systems.flatMap(({ routes = [] }, index) =>
     routes.map((_, position): DataPath => ['systems', index, 'routes', position]),
   );
-  const placed = gateway.routes.map(
-    (route, index): PlacedRoute => ({ route: { ...gateway.defaults, ...route }, at: places[index] ?? [] }),
-  );
+  const placed = gateway.routes.map((route, index) => ({ route, at: places[index] ?? [] }));
   const pages = config.systems.flatMap(({ pages = [] }, index) =>
     pages.map((page, position) => ({ page, at: ['systems', index, 'pages', position] })),
   );

@@ -3,72 +3,48 @@ import type { DataPath, Problem } from './problem.ts';
 
 /** Finds conflicts between routes, and incompatible keys. */
 
-export interface PlacedRoute {
-  readonly route: Route;
-  /** The path to it in the config's data. */
-  readonly at: DataPath;
-}
-
-/** `routes` must already include the defaults of their gateway or system. */
-export function routeProblems(
-  routes: readonly PlacedRoute[],
-  { services, auth }: Pick<GatewayConfig, 'services' | 'auth'>,
-): Problem[] {
-  const problems: Problem[] = [];
+/** `at` is the path to each route in the config's data. A route must include the defaults of its system. */
+export function* routeProblems(
+  routes: readonly { readonly route: Route; readonly at: DataPath }[],
+  gateway: GatewayConfig,
+): Iterable<Problem> {
   const earlier = new Map<string, Route[]>();
   for (const { route, at } of routes) {
-    const problem = (key: string, message: string): void => {
-      problems.push({ path: [...at, key], message });
-    };
     const { prefix, path } = route;
     if (prefix === undefined && path === undefined) {
-      problems.push({
-        path: at,
-        message: 'needs a prefix such as "/echo-a", or a path such as "/users/:id"',
-      });
+      yield { path: at, message: 'needs a prefix such as "/echo-a", or a path such as "/users/:id"' };
       continue;
     }
     // Parameter names make no difference: each matches any segment.
-    const place = `${prefix ?? ''}${(path ?? '').replace(/:\w+/g, ':')}${path === undefined ? '/*' : ''}`;
+    const place = `${prefix ?? ''}${(path ?? '/*').replace(/:\w+/g, ':')}`;
     const others = earlier.get(place) ?? [];
     const other = others.find((each) => overlaps(each, route));
     if (other !== undefined) {
-      const where = `${prefix ?? ''}${path ?? ''}`;
       const goal = other.service ?? other.transaction;
-      const message = `${where} already leads to ${goal}: give one of them other methods`;
-      problem(path === undefined ? 'prefix' : 'path', message);
+      const message = `${prefix ?? ''}${path ?? ''} already leads to ${goal}: give one of them other methods`;
+      yield { path: [...at, path === undefined ? 'prefix' : 'path'], message };
     }
     earlier.set(place, [...others, route]);
-    for (const [key, message] of mismatches(route, auth)) problem(key, message);
-    const balance = route.service === undefined ? undefined : services?.[route.service]?.balance;
-    if (route.hashBy !== undefined && balance !== undefined && balance !== 'ring-hash') {
-      problem('hashBy', `has no effect: ${route.service} is balanced by ${balance}, not by ring-hash`);
-    }
+    for (const [key, message] of mismatches({ ...gateway.defaults, ...route }, gateway))
+      yield { path: [...at, key], message };
   }
-  return problems;
-}
-
-export interface PlacedPage {
-  readonly page: Page;
-  readonly at: DataPath;
 }
 
 /** Finds pages whose path is already in use. */
-export function pageProblems(pages: readonly PlacedPage[], routes: readonly Route[]): Problem[] {
+export function* pageProblems(
+  pages: readonly { readonly page: Page; readonly at: DataPath }[],
+  routes: readonly Route[],
+): Iterable<Problem> {
   const taken = new Map<string, string>();
   for (const { prefix, path, methods = ['GET'], transaction = '', service = transaction } of routes) {
     if (prefix !== undefined && path === undefined && methods.includes('GET')) taken.set(prefix, service);
   }
-  const problems: Problem[] = [];
   for (const { page, at } of pages) {
-    const { prefix } = page;
-    const other = taken.get(prefix);
-    if (other !== undefined) {
-      problems.push({ path: [...at, 'prefix'], message: `${prefix} already leads to ${other}` });
-    }
-    taken.set(prefix, 'another page');
+    const other = taken.get(page.prefix);
+    if (other !== undefined)
+      yield { path: [...at, 'prefix'], message: `${page.prefix} already leads to ${other}` };
+    taken.set(page.prefix, 'another page');
   }
-  return problems;
 }
 
 /** `path` leads to the settings that contain `auth`. */
@@ -89,7 +65,7 @@ function overlaps({ methods: left }: Route, { methods: right }: Route): boolean 
 }
 
 /** Keys of one route that contradict each other, each with what is wrong. */
-function* mismatches(route: Route, auth: TokenSource | undefined): Iterable<readonly [string, string]> {
+function* mismatches(route: Route, { auth, services }: GatewayConfig): Iterable<readonly [string, string]> {
   const { path = '', prefix, keepPrefix, hashBy, cors } = route;
   const names = (path.match(/:\w+/g) ?? []).map((name) => name.slice(1));
   const twice = names.find((name, index) => names.indexOf(name) !== index);
@@ -104,5 +80,9 @@ function* mismatches(route: Route, auth: TokenSource | undefined): Iterable<read
   }
   if (route.auth !== undefined && route.auth !== 'none' && auth === undefined) {
     yield ['auth', 'needs to know who issues the tokens: say so in auth of the gateway'];
+  }
+  const balance = route.service === undefined ? undefined : services?.[route.service]?.balance;
+  if (hashBy !== undefined && balance !== undefined && balance !== 'ring-hash') {
+    yield ['hashBy', `has no effect: ${route.service} is balanced by ${balance}, not by ring-hash`];
   }
 }

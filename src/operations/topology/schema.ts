@@ -9,13 +9,13 @@ import {
   reservedSystems,
 } from './limits.ts';
 import { clusterNetworkShape, gatewayNetworkShape } from './network.ts';
-import { type DataPath, type Problem, show } from './problem.ts';
+import { type Problem, show } from './problem.ts';
 import {
   type Failure,
   leaf,
   list,
   object,
-  problemsOf,
+  problemsIn,
   record,
   textLike,
   wholeNumber,
@@ -36,29 +36,26 @@ const systemName = leaf<string>(nameRule, isName).refine((name) => !reservedSyst
   error: ({ input }: Failure) => `${show(input)} is a command of holdfast: give the system another name`,
 });
 
-const environmentName = leaf<string>('a variable name', (value) =>
-  /^[A-Za-z_][A-Za-z0-9_]*$/.test(String(value)),
-).refine((name) => reservedEnvironment[name] === undefined, {
-  error: ({ input }: Failure) =>
-    `is set by holdfast (${reservedEnvironment[String(input)]}): leave it out here`,
-});
+const environmentName = textLike('a variable name', /^[A-Za-z_]\w*$/).refine(
+  (name) => reservedEnvironment[name] === undefined,
+  {
+    error: ({ input }: Failure) =>
+      `is set by holdfast (${reservedEnvironment[String(input)]}): leave it out here`,
+  },
+);
 
 const isFunction = (value: unknown): boolean => typeof value === 'function';
-const text = leaf<string>('a text', (value) => typeof value === 'string' && !value.includes('\0'));
-const line = leaf<string>(
-  'a text of one line',
-  (value) => typeof value === 'string' && /^[^\0\r\n]+$/.test(value),
-);
+const text = textLike('a text', /^[^\0]*$/);
+const line = textLike('a text of one line', /^[^\0\r\n]+$/);
+const numberFrom = (what: string, min: number, max: number) =>
+  leaf<number>(
+    `${what} from ${min} to ${max}`,
+    (value) => typeof value === 'number' && value >= min && value <= max,
+  );
 const port = wholeNumber(0, limits.portMax, ' (0 takes a free port)');
-const weight = leaf<number>(`a number from 0 to ${limits.weightMax}`, (value) => {
-  return Number.isFinite(value) && (value as number) >= 0 && (value as number) <= limits.weightMax;
-});
-const zonePattern = new RegExp(`^[A-Za-z0-9._-]{1,${limits.zoneLengthMax}}$`);
-const zone = leaf<string>(
+const zone = textLike(
   `a text of letters, digits and . _ -, at most ${limits.zoneLengthMax}`,
-  (value) => {
-    return typeof value === 'string' && zonePattern.test(value);
-  },
+  new RegExp(`^[\\w.-]{1,${limits.zoneLengthMax}}$`),
 );
 const file = leaf<URL>(
   "a file URL such as new URL('./main.ts', import.meta.url)",
@@ -67,9 +64,7 @@ const file = leaf<URL>(
 
 const deploy = object('an object such as { volumeGiB: 10 }', {
   volumeGiB: wholeNumber(1, 65_536).optional(),
-  cpu: leaf<number>('a number of cores from 0.001 to 1024', (value) => {
-    return typeof value === 'number' && value >= 0.001 && value <= 1_024;
-  }).optional(),
+  cpu: numberFrom('a number of cores', 0.001, 1_024).optional(),
   memoryMiB: wholeNumber(16, 4_194_304).optional(),
   instancesMax: wholeNumber(1, limits.instancesMax).optional(),
   env: record('texts', environmentName, text).optional(),
@@ -81,7 +76,7 @@ const runtime = {
   port: port.optional(),
   ports: list('ports', port, limits.instancesMax).optional(),
   instances: wholeNumber(1, limits.instancesMax).optional(),
-  weight: weight.optional(),
+  weight: numberFrom('a number', 0, limits.weightMax).optional(),
   zone: zone.optional(),
   zones: list('zones', zone, limits.instancesMax).optional(),
   env: record('texts', environmentName, text).optional(),
@@ -206,25 +201,19 @@ const config = object('an object made by defineConfig', {
   ...clusterNetworkShape,
 });
 
-export type Checked =
-  | { readonly ok: true; readonly config: AnyConfig }
-  | { readonly ok: false; readonly problems: readonly Problem[] };
-
-/** Whether a value has the shape of a config; if not, everything that is wrong with it. */
-export function checkShape(value: unknown): Checked {
+/** Returns everything that is wrong with the shape of a config. */
+export function shapeProblems(value: unknown): Problem[] {
   const { services, routes, drill, scenario, try: tries } = (value ?? {}) as AnyConfig;
   const entries = typeof services === 'object' && services !== null ? Object.entries(services) : [];
   const hasApp = entries.some(([, service]) => isAppService(service));
-  const problems = [
-    ...problemsIn(entries.length > 0 ? config.partial({ systems: true }) : config, value, []),
+  return [
+    ...problemsIn(entries.length > 0 ? config.partial({ systems: true }) : config, value),
     ...entries.flatMap(([name, service]) => serviceProblems(name, service)),
     ...Object.entries(hasApp ? {} : { routes, drill, scenario, try: tries }).flatMap(([key, given]) => {
       const message = 'is for services with a module or a command, and the config lists none';
       return given === undefined ? [] : { path: [key], atKey: true, message };
     }),
   ];
-  // The value itself, not zod's copy: a copy would lose the identity of functions and URLs.
-  return problems.length === 0 ? { ok: true, config: value as AnyConfig } : { ok: false, problems };
 }
 
 function serviceProblems(name: string, service: object | undefined): Problem[] {
@@ -237,8 +226,4 @@ function serviceProblems(name: string, service: object | undefined): Problem[] {
     ...problemsIn(serviceName, name, path).map((problem) => ({ ...problem, atKey: true })),
     ...problemsIn(service.module === undefined ? commandService : moduleService, service, path),
   ];
-}
-
-function problemsIn(schema: z.ZodType, value: unknown, path: DataPath): Problem[] {
-  return schema.safeParse(value).error?.issues.flatMap((issue) => problemsOf(issue, path)) ?? [];
 }

@@ -83,10 +83,12 @@ export function record<T>(what: string, key: z.ZodType<string>, value: z.ZodType
   });
 }
 
-type Issue = z.core.$ZodIssue;
+/** Validates a value, and returns each issue as a sentence with its path. `path` leads to the value. */
+export function problemsIn(schema: z.ZodType, value: unknown, path: DataPath = []): Problem[] {
+  return schema.safeParse(value).error?.issues.flatMap((issue) => problemsOf(issue, path)) ?? [];
+}
 
-/** Each issue as a sentence with its path; `prefix` leads to the value that was checked. */
-export function problemsOf(issue: Issue, prefix: DataPath = []): Problem[] {
+function problemsOf(issue: z.core.$ZodIssue, prefix: DataPath): Problem[] {
   const path = [...prefix, ...issue.path.map((key) => (typeof key === 'number' ? key : String(key)))];
   if (issue.code === 'unrecognized_keys') {
     const messages = issue.message.split('\n');

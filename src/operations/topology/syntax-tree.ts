@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { type Node, type Program, parse } from 'acorn';
+import { must } from '../../foundation/std/index.ts';
 
 /** A source file as a tree whose positions are those of the file as written. */
 export interface SourceFile {
@@ -41,6 +42,7 @@ export interface Position {
   readonly column: number;
 }
 
-export function startOf(node: Node): Position | undefined {
-  return node.loc ? { line: node.loc.start.line, column: node.loc.start.column + 1 } : undefined;
+export function startOf(node: Node): Position {
+  const { line, column } = must(node.loc, 'the location of a node').start;
+  return { line, column: column + 1 };
 }

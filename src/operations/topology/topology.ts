@@ -1,7 +1,6 @@
 import type { Api } from '../../application/api/index.ts';
 import type { Program } from './app.ts';
-import type { DeployOptions, System, SystemCommand, SystemLoad } from './config.ts';
-import type { ScenarioSource, SystemDrill } from './drill.ts';
+import type { DeployOptions, System, SystemCommand } from './config.ts';
 import type { GatewayConfig } from './gateway.ts';
 import type { NetworkConfig } from './network.ts';
 
@@ -21,17 +20,12 @@ export interface Topology {
 }
 
 /** @internal */
-export interface ResolvedSystem {
-  readonly name: string;
-  readonly summary: string | undefined;
+export interface ResolvedSystem
+  extends Pick<System, 'name' | 'summary' | 'load' | 'drill' | 'scenario' | 'demo'> {
   readonly services: readonly string[];
   /** The contracts of its services. */
   readonly apis?: readonly Api[] | undefined;
   readonly commands: readonly SystemCommand[];
-  readonly load: SystemLoad | undefined;
-  readonly drill: SystemDrill | undefined;
-  readonly scenario?: ScenarioSource | undefined;
-  readonly demo: System['demo'];
   readonly try: readonly string[];
 }
 
