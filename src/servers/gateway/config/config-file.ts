@@ -24,10 +24,10 @@ export interface ConfigFileState {
   } | null;
 }
 
-export interface ConfigFileWatch {
+export interface ConfigWatch<Config = GatewayConfig> {
   readonly clock: Clock;
   /** Called with a new, valid config. */
-  readonly changed: (config: GatewayConfig) => void;
+  readonly changed: (config: Config) => void;
   /** Called once for each invalid state of the file. The last valid config stays active. */
   readonly refused: (why: string) => void;
 }
@@ -42,7 +42,7 @@ export class ConfigFile {
   readonly #file: string;
   #active: Pick<ConfigFileState, 'inForce' | 'sinceMs'>;
   #refused: ConfigFileState['refused'] = null;
-  #watch: ConfigFileWatch | undefined;
+  #watch: ConfigWatch | undefined;
   #watcher: FSWatcher | undefined;
   #timer: Timer | undefined;
   /** The last content read, valid or not, or the reason why the file could not be read. */
@@ -71,7 +71,7 @@ export class ConfigFile {
   }
 
   /** Reports changes since the file was opened, until `close`. */
-  watch(watch: ConfigFileWatch): void {
+  watch(watch: ConfigWatch): void {
     this.#watch = watch;
     this.#watchFolder();
     this.#readIn(limits.settleMs);
@@ -114,7 +114,7 @@ export class ConfigFile {
   }
 
   /** Returns false if the file must be read again. */
-  #apply(watch: ConfigFileWatch, text: FileText, state: string): boolean {
+  #apply(watch: ConfigWatch, text: FileText, state: string): boolean {
     const outcome = configOrProblems(this.#file, text);
     if (typeof outcome === 'string' && this.#invalidOnce !== state) {
       this.#invalidOnce = state;

@@ -1,11 +1,4 @@
-import {
-  type Literal,
-  type Node,
-  type ObjectExpression,
-  type Position,
-  type Property,
-  parse as parseProgram,
-} from 'acorn';
+import { type AnyNode, type Literal, type Position, type Property, parse as parseProgram } from 'acorn';
 
 /**
  * Hand-written JSON, with comments and trailing commas, and the source position of each value. It is read by
@@ -31,7 +24,7 @@ export class JsonSyntaxError extends Error {
 
 export class JsonText {
   readonly value: unknown;
-  readonly #root: Node;
+  readonly #root: AnyNode;
 
   /** Throws a JsonSyntaxError. */
   constructor(text: string) {
@@ -44,8 +37,8 @@ export class JsonText {
     let node = this.#root;
     for (const [index, key] of path.entries()) {
       if (node.type === 'ArrayExpression') {
-        const element = (node as Node & { elements: readonly Node[] }).elements[Number(key)];
-        if (element === undefined) break;
+        const element = node.elements[Number(key)];
+        if (!element) break;
         node = element;
       } else {
         const property = propertiesOf(node).find((each) => nameOf(each) === String(key));
@@ -58,7 +51,7 @@ export class JsonText {
 }
 
 /** Parentheses keep an object from being parsed as a block. They shift the first line by one column. */
-function parse(text: string): Node {
+function parse(text: string): AnyNode {
   try {
     const { body } = parseProgram(`(${text}\n)`, { ecmaVersion: 'latest', locations: true });
     const [statement, more] = body;
@@ -88,8 +81,8 @@ function adviceFor(message: string, line: string): string {
 }
 
 /** Refuses what JavaScript reads differently from what the author meant, such as `"web\dist"` and `010`. */
-function checkLiteral(node: Node): void {
-  const { value, raw = '' } = node as Literal;
+function checkLiteral(node: Literal): void {
+  const { value, raw = '' } = node;
   const start = startOf(node);
   if (typeof value === 'number' && /^0\d/.test(raw)) {
     throw new JsonSyntaxError(`${raw} is not a JSON number: remove the leading zero`, start);
@@ -104,27 +97,23 @@ function checkLiteral(node: Node): void {
   }
 }
 
-function dataOf(node: Node): unknown {
+function dataOf(node: AnyNode): unknown {
   switch (node.type) {
-    case 'Literal': {
+    case 'Literal':
       checkLiteral(node);
-      const { value } = node as Node & { value: unknown };
-      if (value === null || ['string', 'number', 'boolean'].includes(typeof value)) return value;
+      if (node.value === null || ['string', 'number', 'boolean'].includes(typeof node.value))
+        return node.value;
       break;
-    }
     case 'UnaryExpression': {
-      const { operator, argument } = node as Node & { operator: string; argument: Node };
-      const value = operator === '-' ? dataOf(argument) : undefined;
+      const value = node.operator === '-' ? dataOf(node.argument) : undefined;
       if (typeof value === 'number') return -value;
       break;
     }
-    case 'ArrayExpression': {
-      const { elements } = node as Node & { elements: readonly (Node | null)[] };
-      return elements.map((element) => {
+    case 'ArrayExpression':
+      return node.elements.map((element) => {
         if (element === null) throw new JsonSyntaxError('A value is missing in this list', startOf(node));
         return dataOf(element);
       });
-    }
     case 'ObjectExpression': {
       const names = new Set<string>();
       const entries = propertiesOf(node).map((property) => {
@@ -141,19 +130,19 @@ function dataOf(node: Node): unknown {
   throw new JsonSyntaxError('This is not a JSON value', startOf(node));
 }
 
-function propertiesOf(node: Node): readonly Property[] {
+function propertiesOf(node: AnyNode): readonly Property[] {
   if (node.type !== 'ObjectExpression') return [];
-  return (node as ObjectExpression).properties.map((property) => {
+  return node.properties.map((property) => {
     if (property.type === 'Property' && property.kind === 'init' && !property.computed) return property;
     throw new JsonSyntaxError('This is not a JSON key', startOf(property));
   });
 }
 
 function nameOf({ key }: Property): string {
-  return key.type === 'Identifier' ? key.name : String((key as Node & { value: unknown }).value);
+  return key.type === 'Identifier' ? key.name : String((key as Literal).value);
 }
 
-const startOf = ({ loc }: Node): TextPosition => positionAt(loc?.start);
+const startOf = ({ loc }: AnyNode): TextPosition => positionAt(loc?.start);
 
 function positionAt({ line, column }: Position = { line: 1, column: 0 }): TextPosition {
   return { line, column: line === 1 ? Math.max(1, column) : column + 1 };

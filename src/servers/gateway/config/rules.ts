@@ -177,26 +177,24 @@ function routeRules(
   given: GatewayDefaults,
   isBesideCritical: boolean,
 ): RouteRules {
-  const { prefix, path, keepPrefix, methods, service, idempotent, hashBy } = route;
+  const { prefix, path, keepPrefix, methods, service, transaction, idempotent, hashBy } = route;
   const general = config.defaults ?? {};
   const name = routeName(route);
   const priority = route.priority ?? general.priority ?? 'normal';
   const cors = route.cors ?? general.cors;
   const sharedRate = general.rateLimit ?? defaults.rateLimit;
   return {
-    ...{
-      name,
-      template: templateOf(route),
-      prefix,
-      path,
-      keepPrefix,
-      methods,
-      service,
-      transaction: route.transaction,
-      idempotent,
-      hashBy,
-      priority,
-    },
+    name,
+    template: templateOf(route),
+    prefix,
+    path,
+    keepPrefix,
+    methods,
+    service,
+    transaction,
+    idempotent,
+    hashBy,
+    priority,
     ...timesOf(route, config.services?.[service] ?? {}, general, given),
     auth: route.auth ?? general.auth ?? 'none',
     rateLimit:

@@ -1,6 +1,5 @@
-import type { Clock } from '../../../foundation/host/index.ts';
 import type { GatewayConfig } from '../../../operations/topology/index.ts';
-import { ConfigFile, type ConfigFileState } from './config-file.ts';
+import { ConfigFile, type ConfigFileState, type ConfigWatch } from './config-file.ts';
 import { gatewayDefaults, gatewayTls, type Variables } from './environment.ts';
 import { parseGatewayConfig } from './parse.ts';
 import { type GatewayRules, gatewayRules } from './rules.ts';
@@ -17,16 +16,10 @@ export interface GatewaySource {
   /** The files with which the gateway terminates TLS. */
   readonly tls?: ReturnType<typeof gatewayTls>;
   /** Watches the file, and reports new rules or why the old ones stay active. */
-  watch(watch: RulesWatch): void;
+  watch(watch: ConfigWatch<GatewayRules>): void;
   /** The state of the config file, if there is one. */
   readonly file?: ConfigFileState | undefined;
   close(): void;
-}
-
-export interface RulesWatch {
-  readonly clock: Clock;
-  readonly changed: (rules: GatewayRules) => void;
-  readonly refused: (why: string) => void;
 }
 
 /** Returns a source whose rules never change. */

@@ -1,18 +1,14 @@
 import { threadId } from 'node:worker_threads';
-import type { Clock, Timer } from '../../../foundation/host/index.ts';
+import type { Clock } from '../../../foundation/host/index.ts';
 import type { Meter, Metric } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
 import type { Sharing } from './sharing.ts';
 
 type MetricsMessage =
-  | { readonly type: 'ask'; readonly from: number }
-  | { readonly type: 'answer'; readonly to: number; readonly thread: number; readonly metrics: Metric[] };
+  | { readonly type: 'request'; readonly from: number }
+  | { readonly type: 'response'; readonly to: number; readonly thread: number; readonly metrics: Metric[] };
 
-interface PendingCollection {
-  readonly received: Map<string, readonly Metric[]>;
-  readonly timer: Timer;
-  readonly done: () => void;
-}
+type Received = Map<string, readonly Metric[]>;
 
 /**
  * The kernel hands a /metrics request to any worker. That worker collects the others' metrics, so that every
@@ -23,7 +19,7 @@ export class WorkerMetrics {
   readonly #meter: Meter;
   readonly #others: number;
   readonly #channel: BroadcastChannel;
-  #pending: PendingCollection | undefined;
+  #pending: { readonly received: Received; readonly finish: () => void } | undefined;
 
   constructor(clock: Clock, meter: Meter, { metrics, workers }: Sharing) {
     this.#clock = clock;
@@ -40,34 +36,31 @@ export class WorkerMetrics {
   }
 
   /** A worker that is just being replaced is not waited for. */
-  async #collect(): Promise<ReadonlyMap<string, readonly Metric[]>> {
-    const received = new Map<string, readonly Metric[]>();
-    await new Promise<void>((done) => {
-      const before = this.#pending;
-      before?.timer.cancel();
-      before?.done();
-      this.#pending = { received, done, timer: this.#clock.setTimer(limits.metricsTimeoutMs, done) };
-      this.#channel.postMessage({ type: 'ask', from: threadId } satisfies MetricsMessage);
+  #collect(): Promise<Received> {
+    this.#pending?.finish();
+    return new Promise((resolve) => {
+      const received: Received = new Map();
+      const finish = (): void => {
+        timer.cancel();
+        resolve(received);
+      };
+      const timer = this.#clock.setTimer(limits.metricsTimeoutMs, finish);
+      this.#pending = { received, finish };
+      this.#post({ type: 'request', from: threadId });
     });
-    return received;
   }
 
   #receive(message: MetricsMessage): void {
-    if (message.type === 'ask') {
-      const metrics = this.#meter.collect();
-      this.#channel.postMessage({
-        type: 'answer',
-        to: message.from,
-        thread: threadId,
-        metrics,
-      } satisfies MetricsMessage);
-      return;
+    if (message.type === 'request') {
+      this.#post({ type: 'response', to: message.from, thread: threadId, metrics: this.#meter.collect() });
+    } else if (message.to === threadId && this.#pending !== undefined) {
+      const { received, finish } = this.#pending;
+      received.set(String(message.thread), message.metrics);
+      if (received.size >= this.#others) finish();
     }
-    const pending = this.#pending;
-    if (message.to !== threadId || pending === undefined) return;
-    pending.received.set(String(message.thread), message.metrics);
-    if (pending.received.size < this.#others) return;
-    pending.timer.cancel();
-    pending.done();
+  }
+
+  #post(message: MetricsMessage): void {
+    this.#channel.postMessage(message);
   }
 }

@@ -27,7 +27,6 @@ export class Workers {
   readonly #options: WorkersOptions;
   readonly #threads = new Set<Worker>();
   #isEnding = false;
-  #ended: (() => void)[] = [];
 
   constructor(options: WorkersOptions) {
     this.#options = options;
@@ -60,7 +59,7 @@ export class Workers {
   async #drain(): Promise<void> {
     this.#isEnding = true;
     for (const thread of this.#threads) thread.postMessage('drain');
-    if (this.#threads.size > 0) await new Promise<void>((resolve) => this.#ended.push(resolve));
+    await Promise.all([...this.#threads].map((thread) => new Promise((done) => thread.once('exit', done))));
   }
 
   #start(number: number): void {
@@ -71,7 +70,6 @@ export class Workers {
     thread.on('error', (error) => log.error({ status: 'worker failed', worker: number, error }));
     thread.on('exit', () => {
       this.#threads.delete(thread);
-      if (this.#threads.size === 0) for (const done of this.#ended.splice(0)) done();
       if (this.#isEnding) return;
       clock.setTimer(limits.workerRestartMs, () => {
         if (!this.#isEnding) this.#start(number);
