@@ -47,10 +47,8 @@ async function showInstances(service: string, invocation: Invocation): Promise<v
   const { dataFolder, out, err } = invocation;
   const found = await findRunning(dataFolder);
   const gateway = found.kind === 'running' && found.list.processes.find((row) => row.service === 'gateway');
-  if (!gateway || gateway.pid === null) {
-    err.line('The gateway does not run here: the instances cannot be listed.');
-    return;
-  }
+  if (!gateway || gateway.pid === null)
+    return err.line('The gateway does not run here: the instances cannot be listed.');
   const response = await explainUpstreams(gateway, service, readClusterKey(dataFolder), invocation);
   for (const upstream of response?.upstreams ?? [])
     out.lines(upstreamLines(out, gateway.instance, upstream));

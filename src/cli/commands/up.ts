@@ -5,7 +5,7 @@ import { up } from '../up/up.ts';
 import { requireProject } from './project.ts';
 
 export const run: RunCommand = async (invocation) => {
-  const { args: systems, options, config, environment, out, err } = invocation;
+  const { args: systems, options, config, environment, out } = invocation;
   const project = await requireProject(invocation, systems).catch((error: unknown) => {
     throw error instanceof HoldfastError && error.code === 'not_found'
       ? new UsageError(error.message)
@@ -20,5 +20,5 @@ export const run: RunCommand = async (invocation) => {
     throw failure(`${config} has no services: add a service, or a system to its list of systems.`);
   const demo = options.demo !== false && !topology.production;
   const flags = { systems, demo, broken, watch, engines, inspect, verbose };
-  return up({ ...project, ...flags, config, out, err, environment });
+  return up({ ...project, ...flags, config, out, environment });
 };

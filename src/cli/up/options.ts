@@ -1,11 +1,11 @@
 import type { Breakage } from '../../foundation/host/index.ts';
 import type { Topology } from '../../operations/topology/index.ts';
-import type { Output } from '../terminal/output.ts';
+import type { Invocation } from '../invocation.ts';
 
 /** Where everything listens unless the config names a `host`, and where `up` reaches its processes. */
 export const loopback = '127.0.0.1';
 
-export interface UpOptions {
+export interface UpOptions extends Pick<Invocation, 'config' | 'dataFolder' | 'environment' | 'out'> {
   readonly topology: Topology;
   /** Whether fresh systems get demo data. */
   readonly demo: boolean;
@@ -19,13 +19,7 @@ export interface UpOptions {
   readonly verbose?: boolean | undefined;
   /** `--engines`: PostgreSQL and Redis are started for the services that refer to them. */
   readonly engines?: boolean | undefined;
-  /** The config's file, as it is shown. */
-  readonly config: string;
   readonly configFile: string;
-  readonly dataFolder: string;
-  readonly out: Output;
-  readonly err: Output;
-  readonly environment: NodeJS.ProcessEnv;
   /** `--break`: the deliberate bug to enable in the services. */
   readonly broken?: Breakage | undefined;
 }

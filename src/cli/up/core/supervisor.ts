@@ -236,13 +236,8 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
 
   #reportReady({ pid, startedMs }: Incarnation, atMs: number): SupervisorEffect[] {
     if (pid === undefined) return [];
-    const report = {
-      kind: 'ready',
-      pid,
-      restarts: this.#incarnations - 1,
-      tookMs: atMs - startedMs,
-    } as const;
-    return [{ kind: 'report', report }];
+    const { restarts } = this.view();
+    return [{ kind: 'report', report: { kind: 'ready', pid, restarts, tookMs: atMs - startedMs } }];
   }
 
   #ended(atMs: number, code: number | null, signal: string | null): SupervisorEffect[] {

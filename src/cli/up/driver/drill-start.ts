@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { DrillRequest } from '../../../operations/control/index.ts';
+import type { UpOptions } from '../options.ts';
 import { Lines } from './lines.ts';
 
 // The path goes through the package root, because the compiled package has this file in dist and the
@@ -10,12 +11,6 @@ const bin = fileURLToPath(new URL('../../../../src/cli/bin.mjs', import.meta.url
 /** Excludes names that the command line would parse as an option, or could not pass. */
 const namePattern = /^[a-z][a-z0-9-]*$/;
 
-export interface DrillSurroundings {
-  readonly configFile: string;
-  readonly dataFolder: string;
-  readonly environment: NodeJS.ProcessEnv;
-}
-
 /**
  * Runs `holdfast drill` as a child process, so that its clients do not load `up`. Resolves once the drill has
  * started. Rejects with `failed_precondition` and the child's message if it does not, and with
@@ -23,7 +18,7 @@ export interface DrillSurroundings {
  */
 export async function startDrill(
   { drill, system }: DrillRequest,
-  { configFile, dataFolder, environment }: DrillSurroundings,
+  { configFile, dataFolder, environment }: UpOptions,
 ): Promise<object> {
   // `holdfast drill stop` is a valid command too, but starts no drill.
   if (!namePattern.test(drill) || drill === 'stop') throw noSuch('drill', drill);

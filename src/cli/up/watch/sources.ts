@@ -29,9 +29,8 @@ export async function inspect(
   folder: string,
   changed: ReadonlySet<string>,
 ): Promise<Sources> {
-  if (program?.command === undefined) {
-    return run([process.execPath, link, resolve(folder, program?.module ?? fileURLToPath(main))]);
-  }
+  if (program?.command === undefined)
+    return importedFiles(resolve(folder, program?.module ?? fileURLToPath(main)));
   const files = commandFiles(program.command, program.watch, folder);
   for (const file of files.filter((each) => changed.has(each))) {
     const check = syntaxChecks[extname(file)];
@@ -41,9 +40,10 @@ export async function inspect(
   return { files, error: undefined };
 }
 
-/** Finds the files that the config imports, such as contracts. */
-export function inspectConfig(file: string): Promise<Sources> {
-  return run([process.execPath, link, file]);
+/** Finds and checks the files that a module imports, and the module itself. */
+export async function importedFiles(file: string): Promise<Sources> {
+  const { message = [], error } = await run([process.execPath, link, file]);
+  return { files: message as readonly string[], error };
 }
 
 /** Loads the config again. Resolves to the gateway's part of it, or to what is wrong. */
@@ -51,7 +51,7 @@ export async function loadGateway(
   file: string,
   systems: readonly string[],
 ): Promise<GatewayConfig | string> {
-  const { message, error } = await runForMessage([process.execPath, printRoutes, file, ...systems]);
+  const { message, error } = await run([process.execPath, printRoutes, file, ...systems]);
   return error ?? (message as GatewayConfig | undefined) ?? 'The config could not be loaded.';
 }
 
@@ -68,15 +68,9 @@ function commandFiles(command: string, globs: readonly string[] | undefined, fol
     .map((name) => resolve(folder, name));
 }
 
-async function run(command: readonly string[]): Promise<Sources> {
-  const { message = [], error } = await runForMessage(command);
-  return { files: message as readonly string[], error };
-}
-
-function runForMessage([program = '', ...args]: readonly string[]): Promise<{
-  message: unknown;
-  error: string | undefined;
-}> {
+/** Resolves to the last message that the program sent, and to what it printed if it failed. */
+function run(command: readonly string[]): Promise<{ message: unknown; error: string | undefined }> {
+  const [program = '', ...args] = command;
   const child = spawn(program, args, {
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     env: { ...process.env, NODE_NO_WARNINGS: '1' },

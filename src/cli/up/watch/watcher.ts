@@ -8,7 +8,7 @@ import type { Fleet } from '../driver/fleet.ts';
 import type { Member } from '../driver/member.ts';
 import type { UpOptions } from '../options.ts';
 import type { RoutesFile } from './routes-file.ts';
-import { inspect, inspectConfig, loadGateway, type Sources } from './sources.ts';
+import { importedFiles, inspect, loadGateway, type Sources } from './sources.ts';
 
 export interface WatchOptions extends Pick<UpOptions, 'configFile' | 'systems'> {
   readonly routes: RoutesFile | undefined;
@@ -122,7 +122,7 @@ export class Watcher {
   }
 
   async #inspectConfig(): Promise<void> {
-    const { files, error } = await inspectConfig(this.#options.configFile);
+    const { files, error } = await importedFiles(this.#options.configFile);
     this.#config = { files: [...new Set([...files, ...this.#config.files])], error };
     this.#watch(this.#config.files);
   }
