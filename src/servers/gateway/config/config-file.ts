@@ -53,17 +53,16 @@ export class ConfigFile {
 
   /** Rejects with `invalid_argument` when the file cannot be used: there is no good config yet. */
   static async open(file: string): Promise<ConfigFile> {
-    const text = await read(file);
-    const outcome = configOrProblems(file, text);
-    if (typeof outcome === 'string') throw new HoldfastError('invalid_argument', outcome);
-    return new ConfigFile(file, text.text ?? '', outcome);
+    const content = await read(file);
+    if (content.text === undefined) throw new HoldfastError('invalid_argument', content.why);
+    return new ConfigFile(file, content.text);
   }
 
-  private constructor(file: string, seen: string, config: GatewayConfig) {
+  private constructor(file: string, seen: string) {
     this.#file = file;
     this.#seen = seen;
     this.#active = { inForce: seen, sinceMs: null };
-    this.config = config;
+    this.config = parseGatewayConfig(seen, file);
   }
 
   get state(): ConfigFileState {

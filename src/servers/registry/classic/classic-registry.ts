@@ -15,7 +15,6 @@ import { OneAtATime } from './one-at-a-time.ts';
 import { isProbed, listedBy, putProbed, refusal, unknown } from './probed-listing.ts';
 import { Probing, type ProbingResult } from './probing.ts';
 import { mayBeClassic, type Registration } from './registration.ts';
-import { TakeBacks } from './take-backs.ts';
 
 export interface ClassicRegistryOptions {
   readonly host: Host;
@@ -62,7 +61,8 @@ export class ClassicRegistry {
   readonly #enrolled = new Map<string, Enrolled>();
   /** Serialises registrations, removals and refreshes, so that none sees another half done. */
   readonly #changes = new OneAtATime(limits.changesWaitingMax);
-  readonly #takeBacks: TakeBacks;
+  /** Rejected enrolments that may have been stored anyway, oldest first. The next refresh removes them. */
+  readonly #rollbacks: Enrolment[] = [];
   #refreshTimer: Timer | undefined;
   /** The enrolments could not be read the last time. */
   #isBehind = false;
@@ -73,7 +73,6 @@ export class ClassicRegistry {
     this.#log = log;
     this.#store = store;
     this.#enrolments = enrolments;
-    this.#takeBacks = new TakeBacks(enrolments);
     this.#refreshMs = refreshMs ?? limits.refreshMs;
     this.#probing = new Probing(host, (result) => {
       if (result.type === 'report') this.#log.warn({ error: reportText(result.report) });
@@ -125,7 +124,7 @@ export class ClassicRegistry {
     const before = this.#enrolled.get(id)?.enrolment;
     const enrolment = { service, id, host, port, incarnation: newIncarnation(this.#host) };
     const added = await this.#enrolments.add(enrolment);
-    if (added.result === 'failed' && added.isUnsure) this.#takeBacks.add(enrolment, before);
+    if (added.result === 'failed' && added.isUnsure) this.#rollBackLater(enrolment, before);
     if (added.result !== 'added') return added;
     const enrolled: Enrolled = { enrolment, incarnation: enrolment.incarnation, standing: 'listed' };
     const outcome = await this.#put(enrolled);
@@ -144,9 +143,15 @@ export class ClassicRegistry {
     const undone =
       before === undefined ? await this.#enrolments.remove(enrolment) : await this.#enrolments.add(before);
     if (undone.result !== 'failed') return;
-    this.#takeBacks.add(enrolment, before);
+    this.#rollBackLater(enrolment, before);
     const error = `A refused registration is still kept: ${undone.why}.`;
     this.#log.error({ of: enrolment.service, instance: enrolment.id, error });
+  }
+
+  /** `before` is the enrolment that it would have replaced. If there is one, both are equivalent. */
+  #rollBackLater(enrolment: Enrolment, before: Enrolment | undefined): void {
+    if (before === undefined) this.#rollbacks.push(enrolment);
+    if (this.#rollbacks.length > limits.rollbacksMax) this.#rollbacks.shift();
   }
 
   async #end(service: string, id: string, incarnation: string): Promise<boolean | StorageFailure> {
@@ -268,7 +273,10 @@ export class ClassicRegistry {
    * Probes exactly the enrolled instances, including those of other registries. Returns the failure, if any.
    */
   async #refresh(): Promise<StorageFailure | undefined> {
-    await this.#takeBacks.removeAll();
+    for (const enrolment of [...this.#rollbacks]) {
+      if ((await this.#enrolments.remove(enrolment)).result === 'failed') break;
+      this.#rollbacks.shift();
+    }
     const outcome = await this.#enrolments.list();
     if (this.#isClosed) return undefined;
     if (outcome.result === 'failed') {

@@ -23,7 +23,7 @@ export const limits = {
   /**
    * Rejected registrations that may have been stored anyway and await rollback. The oldest is evicted first.
    */
-  takeBacksMax: 256,
+  rollbacksMax: 256,
 
   /** Large enough for 1000 enrolments with the longest names. */
   enrolmentsFileBytesMax: 1024 * 1024,
