@@ -18,12 +18,6 @@ interface LogRecord extends Sender {
   readonly fields?: Readonly<Record<string, unknown>>;
 }
 
-export interface LogQuery {
-  readonly collector: string;
-  readonly count: number;
-  readonly show: (lines: readonly LogLine[]) => void;
-}
-
 interface TailEvent {
   readonly records?: readonly LogRecord[];
   /** The number of records that the collector dropped. */
@@ -36,9 +30,12 @@ const from = '1d';
 const pageLengthMax = 1_000;
 
 /** `holdfast logs` in a deployment: the last day's records from its collector. */
-export async function showCollectorLogs(query: LogQuery, invocation: Invocation): Promise<void> {
-  const { collector, count, show } = query;
-  const { args, options, environment, out, err } = invocation;
+export async function showCollectorLogs(
+  collector: string,
+  count: number,
+  show: (lines: readonly LogLine[]) => void,
+  { args, options, environment, out, err }: Invocation,
+): Promise<void> {
   const request = async (path: string, parameters: object, isEndless = false): Promise<Response> => {
     const url = new URL(`/v1/${path}?${new URLSearchParams({ ...parameters })}`, collector);
     const signal = isEndless ? null : AbortSignal.timeout(limits.collectorTimeoutMs);

@@ -20,7 +20,7 @@ export const run: RunCommand = async (invocation) => {
   if (collector) {
     if (clusterTls()) secureConnectionsTo(() => true);
     const { showCollectorLogs } = await import('./collector-logs.ts');
-    return showCollectorLogs({ collector, count, show: printer(out, []) }, invocation);
+    return showCollectorLogs(collector, count, printer(out, []), invocation);
   }
   const known = namesIn(logs);
   if (known.length === 0 && options.follow !== true)

@@ -1,6 +1,6 @@
 import { describeError } from '../../foundation/std/index.ts';
 import type { SystemCommand, Topology } from '../../operations/topology/index.ts';
-import { exitCodes, type Invocation } from '../invocation.ts';
+import { exitCodes, failure, type Invocation } from '../invocation.ts';
 import { commandContext } from './context.ts';
 
 /** Runs a command that a system contributes. */
@@ -13,8 +13,7 @@ export async function runSystemCommand(
   try {
     return (await command.run(context)) ?? exitCodes.fine;
   } catch (error) {
-    context.complain(describeError(error));
-    return exitCodes.failed;
+    throw failure(describeError(error));
   } finally {
     progress.end();
   }

@@ -7,7 +7,7 @@ import {
 } from '../../application/transactions/index.ts';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { ask, type ProcessRow } from '../../operations/control/index.ts';
-import { exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import { exitCodes, failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
 import { findCluster } from './cluster.ts';
 import { isNoSuchPath, printable, table, timeOf } from './services.ts';
 
@@ -67,12 +67,9 @@ export const run: RunCommand = async (invocation) => {
   }
   const [first] = found;
   if (first === undefined) {
-    const problem =
-      action === 'release'
-        ? `The transaction ${target} holds no locks.`
-        : `There is no transaction ${target}.`;
-    if (problems.length === 0) err.line(problem);
-    return exitCodes.failed;
+    if (problems.length > 0) return code;
+    if (action === 'release') throw failure(`The transaction ${target} holds no locks.`);
+    throw failure(`There is no transaction ${target}.`);
   }
   if (options.json === true) out.json(first);
   else if (action === 'show') show(first, invocation);

@@ -122,10 +122,10 @@ class RunningDrill {
       const notJudged = `They could not begin: ${describeError(error)}`;
       return { problems: [{ name: 'clients', notJudged }] };
     }
-    await this.#calm();
+    await pass(limits.calmMs, undefined, { signal: this.#stopped });
     const problems = await this.#break();
     this.#phase('calming-down');
-    await this.#calm();
+    await pass(limits.calmMs, undefined, { signal: this.#stopped });
     return { clients, problems };
   }
 
@@ -250,10 +250,6 @@ class RunningDrill {
     const sample = this.#stats.take(performance.now());
     this.#samples.push({ atS, ...sample });
     this.#emit({ type: 'figures', ...sample });
-  }
-
-  async #calm(): Promise<void> {
-    await pass(limits.calmMs, undefined, { signal: this.#stopped });
   }
 
   #phase(phase: Phase): void {

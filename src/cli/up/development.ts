@@ -22,7 +22,7 @@ export async function prepareDevelopment(
 ): Promise<Development> {
   const { inspect, watch, environment, dataFolder, topology } = options;
   const inspection = inspect === undefined ? undefined : await Inspection.open(inspect, specs, dataFolder);
-  const routes = watch ? RoutesFile.open(specs, environment, dataFolder) : undefined;
+  const routes = watch && RoutesFile.isNeeded(specs, environment) ? new RoutesFile(dataFolder) : undefined;
   routes?.write(topology.gateway);
   const identities = new Map(
     specs.map((spec) => [spec.service, identityVariables(options, identityOf(spec))]),

@@ -132,7 +132,7 @@ export class Run {
     }
     if (!this.#draining) {
       this.#showTable();
-      this.#log.export(telemetryVariables(this.#settings));
+      void this.#log.ownLogs.open(telemetryVariables(this.#settings));
       await this.#development.watch(
         this.#fleet,
         (text) => this.#log.own(text),

@@ -89,23 +89,21 @@ function layOutService(name: string, base: PlannedService, override: ServiceOver
 }
 
 /** Ports that two instances would share, and names that would mean both a service and an instance. */
-export function portClashes(laid: readonly Laid[]): Problem[] {
-  const problems: Problem[] = [];
+export function* portClashes(laid: readonly Laid[]): Iterable<Problem> {
   const holders = new Map<number, string>();
   const names = new Set(laid.flatMap(({ specs }) => specs.map(({ service }) => service)));
   for (const { specs, portsFrom } of laid) {
     for (const { role, instance, port } of specs) {
       if (role === 'service' && names.has(instance)) {
         const message = `${instance} is both a service and an instance: give the service another name`;
-        problems.push({ path: portsFrom.slice(0, -1), atKey: true, message });
+        yield { path: portsFrom.slice(0, -1), atKey: true, message };
       }
       const holder = holders.get(port);
       if (port !== 0 && holder !== undefined) {
         const message = `${holder} and ${instance} would both listen on port ${port}: give one another port`;
-        problems.push({ path: portsFrom, message });
+        yield { path: portsFrom, message };
       }
       holders.set(port, instance);
     }
   }
-  return problems;
 }

@@ -47,19 +47,6 @@ export const clusterNetworkShape = {
   trustedNetwork: yesOrNo.optional(),
 };
 
-/** Picks the network settings from a config; the result is empty if it has none. */
-export function networkOf(
-  config: ClusterNetwork & { readonly gateway?: GatewayNetwork | false | undefined },
-): {
-  readonly network?: NetworkConfig;
-} {
-  const { host, tls, serviceIdentity, trustedNetwork } = config;
-  const { host: gatewayHost, tls: gatewayTls } = config.gateway || {};
-  if (!(host || tls || serviceIdentity || trustedNetwork || gatewayHost || gatewayTls)) return {};
-  const gateway = { host: gatewayHost, tls: gatewayTls };
-  return { network: { host, tls, serviceIdentity, trustedNetwork, gateway } };
-}
-
 /** The name in the certificate of a process under service identity. */
 export const identityOf = (spec: { readonly role: string; readonly service: string }): string =>
   spec.role === 'console' ? operatorIdentity : spec.service;

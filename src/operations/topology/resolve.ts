@@ -5,7 +5,6 @@ import type { Config } from './config.ts';
 import { apisOf } from './contracts.ts';
 import type { GatewayConfig, GatewaySettings, Route, ServicePolicy } from './gateway.ts';
 import { layOut, portClashes } from './layout.ts';
-import { networkOf } from './network.ts';
 import { type DataPath, type Problem, pathText } from './problem.ts';
 import { authProblems, pageProblems, routeProblems } from './route-problems.ts';
 import { shapeProblems } from './schema.ts';
@@ -50,8 +49,7 @@ function resolve(config: Config, options: ResolveOptions): Resolution {
     ...unknownChoices(config, options.systems ?? []),
     ...nameProblems(config),
     ...referenceProblems(config),
-    ...faultProblems(config),
-    ...identityProblems(config),
+    ...settingConflicts(config),
     ...gatewayRouteProblems(config),
   ];
   if (problems.length > 0) return { ok: false, problems };
@@ -64,12 +62,13 @@ function resolve(config: Config, options: ResolveOptions): Resolution {
   const clashes = [...laid.flatMap(({ problem }) => problem ?? []), ...portClashes(laid)];
   if (clashes.length > 0) return { ok: false, problems: clashes };
   const systems = config.systems.filter(({ name }) => chosen.has(name));
+  const { production = false, faults, host, tls, serviceIdentity, trustedNetwork } = config;
   return {
     ok: true,
     topology: {
-      production: config.production ?? false,
-      faults: config.faults,
-      ...networkOf(config),
+      production,
+      faults,
+      network: { host, tls, serviceIdentity, trustedNetwork, gateway: config.gateway || undefined },
       systems: systems.map(resolvedSystem),
       processes: laid
         .filter(({ system }) => system === undefined || chosen.has(system))
@@ -188,12 +187,6 @@ function gatewaySettings(config: Config): { readonly settings: GatewaySettings; 
   ];
 }
 
-function faultProblems(config: Config): Problem[] {
-  if (config.production !== true || config.faults !== true) return [];
-  const message = 'cannot be true together with production: a production topology refuses faults';
-  return [{ path: ['faults'], message }];
-}
-
 /** Builds the gateway's config for these systems. The config's own settings take precedence. */
 function gatewayOf(config: Config, systems: Config['systems']): GatewayConfig {
   const { defaults, services, auth, trustedPeers } = config.gateway || {};
@@ -237,12 +230,23 @@ function gatewayRouteProblems(config: Config): Problem[] {
   ];
 }
 
-function identityProblems({ serviceIdentity, tls, systems }: Config): Problem[] {
-  if (serviceIdentity !== true) return [];
-  const messages = [
-    tls !== undefined && 'gives each service its own certificate: remove tls, which names a shared one.',
-    systems.some(({ services }) => Object.hasOwn(services, operatorIdentity)) &&
-      `reserves the name ${operatorIdentity} for the CLI and the console: rename that service.`,
-  ];
-  return messages.flatMap((message) => (message ? [{ path: ['serviceIdentity'], message }] : []));
+function* settingConflicts({
+  production,
+  faults,
+  serviceIdentity,
+  tls,
+  systems,
+}: Config): Iterable<Problem> {
+  if (production && faults) {
+    const message = 'cannot be true together with production: a production topology refuses faults';
+    yield { path: ['faults'], message };
+  }
+  if (serviceIdentity && tls !== undefined) {
+    const message = 'gives each service its own certificate: remove tls, which names a shared one.';
+    yield { path: ['serviceIdentity'], message };
+  }
+  if (serviceIdentity && systems.some(({ services }) => Object.hasOwn(services, operatorIdentity))) {
+    const message = `reserves the name ${operatorIdentity} for the CLI and the console: rename that service.`;
+    yield { path: ['serviceIdentity'], message };
+  }
 }

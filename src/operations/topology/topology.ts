@@ -9,7 +9,7 @@ export interface Topology {
   readonly production: boolean;
   /** Undefined if the config does not set it. */
   readonly faults: boolean | undefined;
-  /** Addresses and TLS, if the config sets any. */
+  /** Addresses and TLS. */
   readonly network?: NetworkConfig | undefined;
   /** The systems that were chosen. */
   readonly systems: readonly ResolvedSystem[];

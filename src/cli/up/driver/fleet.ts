@@ -110,8 +110,7 @@ export class Fleet {
     for (const role of stopOrder) {
       const group = this.#of(role);
       for (const member of group) member.send('stop');
-      await Promise.all(group.map(stopped));
-      await Promise.all(group.map(({ quiet }) => quiet));
+      await stopped(group, limits.drainMaxMs + limits.killWaitMaxMs);
     }
   }
 
@@ -128,9 +127,7 @@ export class Fleet {
     this.#ending = true;
     const alive = this.members.filter(({ view }) => view.pid !== undefined);
     for (const member of this.members) member.send('end');
-    const waitMs = limits.killWaitMaxMs;
-    await Promise.all(alive.map((member) => member.until(({ state }) => state === 'stopped', waitMs)));
-    await Promise.all(alive.map(({ quiet }) => quiet));
+    await stopped(alive, limits.killWaitMaxMs);
     return alive.length;
   }
 }
@@ -142,6 +139,8 @@ async function settled(members: readonly Member[], waitMs: number): Promise<bool
   return calm.every(Boolean);
 }
 
-function stopped(member: Member): Promise<boolean> {
-  return member.until(({ state }) => state === 'stopped', limits.drainMaxMs + limits.killWaitMaxMs);
+/** Waits until each member has stopped, and all of its output has arrived. */
+async function stopped(members: readonly Member[], waitMs: number): Promise<void> {
+  await Promise.all(members.map((member) => member.until(({ state }) => state === 'stopped', waitMs)));
+  await Promise.all(members.map(({ quiet }) => quiet));
 }

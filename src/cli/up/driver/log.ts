@@ -9,11 +9,11 @@ const paints = ['36', '33', '35', '32', '34', '96', '93', '95', '92', '94'];
 
 /** Writes the output of all processes to the terminal, prefixed by name, and to one file per process. */
 export class Log {
+  readonly ownLogs = new OwnLogs();
   readonly #output: Output;
   readonly #files = new Map<string, LogFile>();
   readonly #prefixes: ReadonlyMap<string, string>;
   readonly #folder: string;
-  readonly #ownLogs = new OwnLogs();
 
   constructor(output: Output, folder: string, names: readonly string[]) {
     this.#output = output;
@@ -31,16 +31,11 @@ export class Log {
   /** Logs a line of `up` itself. `about` is the instance that the line concerns. */
   own(text: string, about?: About, level: 'info' | 'warn' = 'info'): void {
     this.lines(ownName, [text]);
-    this.#ownLogs.send(level, text, about);
-  }
-
-  /** Starts exporting the log of `up` to the services' log endpoint, which `variables` configure. */
-  export(variables: Readonly<Record<string, string | undefined>>): void {
-    void this.#ownLogs.open(variables);
+    this.ownLogs.send(level, text, about);
   }
 
   async close(): Promise<void> {
-    await this.#ownLogs.close();
+    await this.ownLogs.close();
     for (const file of this.#files.values()) file.close();
   }
 

@@ -39,7 +39,6 @@ export class OwnLogs {
 
   /** `variables` are those that configure a service's telemetry endpoint. */
   async open(variables: Readonly<Record<string, string | undefined>>): Promise<void> {
-    if (this.#isOpen) return;
     this.#isOpen = true;
     const [{ Exporter, Meter, readTelemetryEnvironment }, { nodeHost }] = await Promise.all([
       import('../../../foundation/telemetry/index.ts'),

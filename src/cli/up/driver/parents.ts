@@ -1,5 +1,5 @@
 import { limits } from '../../limits.ts';
-import { ancestors, factsOf, runs } from './processes.ts';
+import { commandLineOf, factsOf, runs } from './processes.ts';
 
 /**
  * Calls `lost` once when npm or its shell exits. `npm start` runs `up` below both; killing npm leaves the
@@ -28,11 +28,16 @@ export function underLauncher(env: NodeJS.ProcessEnv): boolean {
   return env.npm_lifecycle_event !== undefined || env[launcherVariable] === String(process.ppid);
 }
 
+/** Returns the ancestors up to the package manager, nearest first, or else only the parent. */
 function watchedParents(env: NodeJS.ProcessEnv): number[] {
   if (!underLauncher(env)) return [];
-  const above = ancestors(limits.parentsMax);
-  const manager = above.findIndex(({ commandLine }) => /(?:^|\/)(?:npm|npx|pnpm|yarn)\b/.test(commandLine));
-  const chain =
-    env.npm_lifecycle_event === undefined || manager < 0 ? above.slice(0, 1) : above.slice(0, manager + 1);
-  return chain.map(({ pid }) => pid);
+  const chain: number[] = [];
+  let pid = process.ppid;
+  while (pid > 1 && chain.length < limits.parentsMax) {
+    chain.push(pid);
+    const isManager = /(?:^|\/)(?:npm|npx|pnpm|yarn)\b/.test(commandLineOf(pid) ?? '');
+    if (isManager && env.npm_lifecycle_event !== undefined) return chain;
+    pid = factsOf(pid)?.parentPid ?? 0;
+  }
+  return chain.slice(0, 1);
 }

@@ -47,7 +47,7 @@ export function runs(pid: number, startTicks?: string | undefined): boolean {
 }
 
 /** Returns the command line of a process in one line, or undefined. */
-function commandLineOf(pid: number): string | undefined {
+export function commandLineOf(pid: number): string | undefined {
   const read = (name: string) => fromProc(() => readFileSync(`/proc/${pid}/${name}`, 'utf8'));
   return read('cmdline')?.split('\0').filter(Boolean).join(' ') || read('comm')?.trim();
 }
@@ -113,15 +113,4 @@ async function lsofPortOwner(port: number): Promise<PortOwner | undefined> {
   } catch {
     return undefined;
   }
-}
-
-/** Lists up to `countMax` ancestor processes, nearest first. Without /proc, only the parent is known. */
-export function ancestors(countMax: number): { readonly pid: number; readonly commandLine: string }[] {
-  const found: { pid: number; commandLine: string }[] = [];
-  let pid = process.ppid;
-  while (pid > 1 && found.length < countMax) {
-    found.push({ pid, commandLine: commandLineOf(pid) ?? '' });
-    pid = factsOf(pid)?.parentPid ?? 0;
-  }
-  return found;
 }

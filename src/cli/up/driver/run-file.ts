@@ -56,12 +56,13 @@ export async function claimFolder(
   let replaced: RunRecord | undefined;
   // Each iteration claims the folder, finds a live owner, waits for a corrupt record, or removes a stale one.
   for (;;) {
-    if (create(folder, record)) return { ok: true, replaced };
+    if (place(folder, record, tryLink)) return { ok: true, replaced };
     const found = readRunFile(folder);
     const holder = found.kind === 'record' ? found.record : undefined;
     if (holder !== undefined && isAlive(holder) && (await responds(holder))) return { ok: false, holder };
     if (found.kind === 'unreadable') {
-      if (isFileSystemError(found.error)) throw found.error;
+      // Only an error of the file system has a code.
+      if (codeOf(found.error) !== undefined) throw found.error;
       if (performance.now() - startedMs < limits.recordHealMaxMs) {
         await setTimeout(limits.portPollMs);
         continue;
@@ -77,7 +78,7 @@ export async function claimFolder(
  */
 export function writeRunRecord(folder: string, record: RunRecord): boolean {
   const found = readRunFile(folder);
-  if (found.kind === 'none') return create(folder, record);
+  if (found.kind === 'none') return place(folder, record, tryLink);
   if (found.kind === 'record') {
     if (found.record.id !== record.id) return false;
     if (text(found.record) === text(record)) return true;
@@ -127,11 +128,6 @@ function setAside(folder: string, deadId: string | undefined, ownId: string): bo
   return removed;
 }
 
-/** False when there is a record already. */
-function create(folder: string, record: RunRecord): boolean {
-  return place(folder, record, tryLink);
-}
-
 /** Writes a temporary file and renames or links it into place, so that no reader sees a partial record. */
 function place<T>(folder: string, record: RunRecord, move: (draft: string, file: string) => T): T {
   const draft = `${runFileOf(folder)}.${record.id}`;
@@ -143,6 +139,7 @@ function place<T>(folder: string, record: RunRecord, move: (draft: string, file:
   }
 }
 
+/** Returns false if the target exists. */
 function tryLink(from: string, to: string): boolean {
   try {
     linkSync(from, to);
@@ -168,5 +165,3 @@ function parse(file: string): RunFile {
 }
 
 const codeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;
-
-const isFileSystemError = (error: unknown): boolean => codeOf(error) !== undefined;

@@ -10,19 +10,15 @@ export class RoutesFile {
   readonly #file: string;
   #text = '';
 
-  /** Returns undefined if there is no gateway, or if it has a config file of the user's. */
-  static open(
-    specs: readonly ProcessSpec[],
-    environment: NodeJS.ProcessEnv,
-    dataFolder: string,
-  ): RoutesFile | undefined {
-    const gateway = specs.find(({ role }) => role === 'gateway');
-    if (gateway === undefined || gateway.env[fileVariable] || environment[fileVariable]) return undefined;
-    return new RoutesFile(join(dataFolder, 'watched-gateway.json'));
+  /** Whether there is a gateway, and it has no config file of the user's. */
+  static isNeeded(specs: readonly ProcessSpec[], environment: NodeJS.ProcessEnv): boolean {
+    return (
+      !environment[fileVariable] && specs.some(({ role, env }) => role === 'gateway' && !env[fileVariable])
+    );
   }
 
-  private constructor(file: string) {
-    this.#file = file;
+  constructor(dataFolder: string) {
+    this.#file = join(dataFolder, 'watched-gateway.json');
   }
 
   extrasFor({ role }: ProcessSpec): LaunchExtras {
