@@ -22,7 +22,8 @@ export const run: RunCommand = async (invocation) => {
     const silent = responses.filter((response) => response === undefined).length;
     throw await noCallersError(service, processes, key, silent);
   }
-  for (const [index, { caller, upstreams }] of options.json ? [] : callers.entries()) {
+  if (options.json) return;
+  for (const [index, { caller, upstreams }] of callers.entries()) {
     if (index > 0) out.line();
     out.lines(upstreams.flatMap((upstream) => upstreamLines(out, caller, upstream)));
   }

@@ -23,5 +23,9 @@ export async function requireProject(
 
 /** Prints what is wrong, and resolves to undefined, if the config cannot be used. */
 export function loadProject(invocation: Invocation): Promise<Project | undefined> {
-  return requireProject(invocation).catch((error: Error) => void invocation.err.line(error.message));
+  return requireProject(invocation).catch((error: unknown) => {
+    if (!(error instanceof HoldfastError)) throw error;
+    invocation.err.line(error.message);
+    return undefined;
+  });
 }
