@@ -7,7 +7,7 @@ import { ClassicRegistry } from './classic-registry.ts';
 import { RedisEnrolments } from './redis-enrolments.ts';
 import { parseRegistration } from './registration.ts';
 import { ProbedServer } from './testing/classic-under-test.ts';
-import { kept } from './testing/enrolments-acceptance.ts';
+import { enrolment, kept } from './testing/enrolments-acceptance.ts';
 import { RedisBetween } from './testing/redis-between.ts';
 
 // These tests use the Redis at 127.0.0.1:6379, with a key prefix of their own.
@@ -29,6 +29,9 @@ beforeEach(async () => {
   const direct = await openStore(prefix);
   stores = [store, direct];
   elsewhere = new RedisEnrolments(direct, nothingLost);
+  // A new Redis has not cached the scripts, and would reject them in the response that the test loses.
+  await elsewhere.add(enrolment(1));
+  await elsewhere.remove(enrolment(1));
   const enrolments = new RedisEnrolments(store, nothingLost);
   classic = await ClassicRegistry.start({ host, log, store, enrolments, refreshMs: 250 });
 });
