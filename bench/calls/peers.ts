@@ -4,6 +4,6 @@ import path from 'node:path';
 const folder = path.resolve(import.meta.dirname, '../peers');
 const load = createRequire(path.join(folder, 'package.json'));
 
-/** A library of `bench/peers`. Untyped: it is somebody else's, and only measured. */
+/** Loads a third-party library from `bench/peers`. It is only measured, so it needs no types. */
 // biome-ignore lint/suspicious/noExplicitAny: peers are called as their manuals say, without their types
 export const peer = (name: string): any => load(name);

@@ -26,8 +26,8 @@ export async function measureAccounts(authen: ServiceProcess): Promise<Accounts>
   const headers = [`Authorization: Bearer ${body.token}`];
   const measure = (target: string, options: Pick<WrkOptions, 'connections' | 'script'>): Figures => {
     const before = cpuUsOf(authen.pid as number);
-    const asked = { ...options, headers, seconds: accountSeconds };
-    const { perS, requests, errors } = wrk(`${authen.url}${target}`, asked);
+    const lookupOptions = { ...options, headers, seconds: accountSeconds };
+    const { perS, requests, errors } = wrk(`${authen.url}${target}`, lookupOptions);
     if (errors > 0) throw new Error(`${errors} requests to ${target} failed.`);
     return { perS, cpuUs: (cpuUsOf(authen.pid as number) - before) / requests };
   };

@@ -40,7 +40,7 @@ const speeches: Readonly<Record<Dialect, Speech>> = {
 const prng = new Prng(1);
 const rooms: WebSocket[][] = [];
 let speech: Speech;
-let said = 0;
+let sentCount = 0;
 let latenciesMs: number[] = [];
 let onDelivery: () => void = () => {};
 
@@ -98,7 +98,7 @@ async function talk({ perS, forMs }: Run): Promise<Heard> {
     if (earlyMs > 0) await setTimeout(earlyMs);
     const room = rooms[prng.below(rooms.length)] as WebSocket[];
     const speaker = room[prng.below(room.length)] as WebSocket;
-    speaker.send(speech.say(`${text} [@${dueMs.toFixed(3)}]`, `${said++}`));
+    speaker.send(speech.say(`${text} [@${dueMs.toFixed(3)}]`, `${sentCount++}`));
     expected += room.length;
   }
   await Promise.race([

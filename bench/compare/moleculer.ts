@@ -14,7 +14,7 @@ const broker = new (peer('moleculer').ServiceBroker)({
   nodeID: role === 'caller' ? `caller-${process.pid}` : `node-${index}`,
   logger: false,
   transporter: { type: 'TCP', options: { udpDiscovery: false, port: transportPorts[index], urls } },
-  // The caller keeps the defaults, which have none of these.
+  // The caller keeps Moleculer's defaults: no timeout, no retries and no circuit breaker.
   ...(role !== 'caller' && {
     requestTimeout: 1_000,
     retryPolicy: { enabled: true },

@@ -15,7 +15,7 @@ export interface Candidate {
   stop(): Promise<void>;
 }
 
-/** Each gets an empty database, and calls `handle` for every event that it delivers. */
+/** Each candidate gets an empty database, and calls `handle` for every event that it delivers. */
 export const candidates: Readonly<
   Record<string, (handle: (payload: Payload) => void) => Promise<Candidate>>
 > = {

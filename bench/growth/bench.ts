@@ -14,7 +14,7 @@ export async function benchGrowth(): Promise<void> {
   const startMs = performance.now();
   const done = new Map<string, Figures>();
   const figures = (setting: Setting): Figures => {
-    // The usual setting is on every axis, and measured once.
+    // The default setting occurs on every axis, so results are cached and it is measured only once.
     const name = JSON.stringify(setting);
     const known = done.get(name);
     if (known !== undefined) return known;

@@ -71,7 +71,7 @@ function ofRestarts(figures: readonly Figures[]): string {
     \`originsMax\` in the store's limits bounds the starts of all replicas together.`;
 }
 
-/** Pairs of every incarnation with every other would grow with the power 2. */
+/** If claims were kept for every pair of incarnations, they would grow quadratically. */
 const deadForgotten = 'those that incarnations which are gone have made are forgotten';
 const deadKept = 'those that incarnations which are gone have made are kept';
 

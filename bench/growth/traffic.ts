@@ -111,7 +111,7 @@ export class FrameMeter {
     }
   }
 
-  /** `epoch wantsAck (length record)*`: what is not a record is shared out evenly among them. */
+  /** Parses `epoch wantsAck (length record)*`, and divides the overhead evenly among the records. */
   #records(payload: Uint8Array): void {
     let [, at] = varint(payload, 0);
     at++;

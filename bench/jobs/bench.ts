@@ -136,7 +136,7 @@ function loadOn(
     },
     async idleShares(): Promise<{ service: number; server: number }> {
       const [serverUs, periodMs] = [must(serverCpuUs, 'a server'), 7.5 * roundMs];
-      // The lease is given up 10 s after the last job.
+      // Wait until the worker releases its lease, which it does 10 s after the last job.
       await send(1).then(() => setTimeout(6 * roundMs));
       const [serverBefore, cpuBefore] = [await serverUs(), process.cpuUsage()];
       await setTimeout(periodMs);

@@ -30,7 +30,7 @@ function cpuUsOf(pid: number): number {
   return existsSync(file) ? Number.parseInt(readFileSync(file, 'utf8'), 10) / 1_000 : 0;
 }
 
-/** Each gets an empty database, and calls `run` for every job that it starts. */
+/** Each candidate gets an empty database, and calls `run` for every job that it starts. */
 export const candidates: Readonly<Record<string, (run: Run) => Promise<Candidate>>> = {
   async holdfast(run) {
     const Work = defineJob('work', Payload);

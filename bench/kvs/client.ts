@@ -31,7 +31,7 @@ export function fill(target: Target, { keys, valueBytes }: Dataset, inFlight = 3
   return forEachKey(target, keys, inFlight, (client, key) => client.send(key, valueFor(key, valueBytes)));
 }
 
-/** Counts the keys that hold no intact value of their own, or do not return a newly written one. */
+/** Counts the keys whose stored value is corrupt, or that do not return a newly written value. */
 export async function countWrong(target: Target, { keys, valueBytes }: Dataset): Promise<number> {
   let wrong = 0;
   await forEachKey(target, keys, 30, async (client, key) => {

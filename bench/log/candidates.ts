@@ -76,8 +76,10 @@ export async function candidatesOf(
 export async function leaderOf(log: Store): Promise<number> {
   let leader = -1;
   const isFound = async (): Promise<boolean> => {
-    const told = await Promise.all(log.addresses.map((address) => requestJson(`http://${address}/leader`)));
-    leader = told.findIndex(({ isLeading }) => isLeading === true);
+    const responses = await Promise.all(
+      log.addresses.map((address) => requestJson(`http://${address}/leader`)),
+    );
+    leader = responses.findIndex(({ isLeading }) => isLeading === true);
     return leader >= 0;
   };
   await log.until(0, isFound, leaderWithinMs);

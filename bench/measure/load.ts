@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 
 /**
- * Runs a load program. It prints a line `measuring` when it has warmed up and begins to count, and its result
- * as JSON at the end; what it says itself is on stderr.
+ * Runs a load program. It must print the line `measuring` when its warm-up ends, and its result as JSON at
+ * the end. Its own messages go to stderr.
  */
 export async function runLoad<Result>(
   program: string,

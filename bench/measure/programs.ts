@@ -41,9 +41,9 @@ export async function wrkAsync(url: string, options: WrkOptions): Promise<WrkRes
 }
 
 /**
- * Loads several servers, one at a time, in turns far shorter than the second that wrk runs at least: a shared
- * machine changes its speed by more from one second to the next than is to be measured. `seconds` are those
- * that each is loaded. Latencies would include the turns of the others, so there are none.
+ * Loads several servers one at a time, in turns far shorter than wrk's minimum run of one second, because a
+ * shared machine's speed varies more from second to second than the servers differ. `seconds` is the total
+ * load time of each server. No latencies are returned: they would include the other servers' turns.
  */
 export async function wrkInTurns(
   urls: readonly string[],

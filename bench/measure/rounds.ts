@@ -14,15 +14,15 @@ export interface Row {
   readonly cpuRatio: number;
 }
 
-/** The candidates in the order of a round, counted from 1: each round begins with the next of them. */
+/** Returns the order of the candidates in a round, counted from 1. The order rotates by one each round. */
 export function inOrderOf<Candidate>(round: number, candidates: readonly Candidate[]): Candidate[] {
   const first = (round - 1) % candidates.length;
   return [...candidates.slice(first), ...candidates.slice(0, first)];
 }
 
 /**
- * Runs every candidate once a round, so that a machine whose speed drifts is fair to all, and none is always
- * the first, or always follows the one that leaves most behind.
+ * Runs every candidate once per round, in rotating order, so that drift in the machine's speed and the
+ * position in the round affect all candidates alike.
  */
 export async function inRounds<Measured extends Sample>(
   candidates: readonly string[],

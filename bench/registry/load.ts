@@ -106,13 +106,13 @@ export class Load {
   }
 
   async made(): Promise<readonly Moment[]> {
-    const answers = await Promise.all(this.#announcing.map((each) => each.ask({ type: 'made' })));
-    return (answers as readonly (readonly Moment[])[]).flat();
+    const responses = await Promise.all(this.#announcing.map((each) => each.ask({ type: 'made' })));
+    return (responses as readonly (readonly Moment[])[]).flat();
   }
 
   async listed(): Promise<readonly Listed[]> {
-    const answers = await Promise.all(this.#announcing.map((each) => each.ask({ type: 'listed' })));
-    return (answers as readonly (readonly Listed[])[]).flat();
+    const responses = await Promise.all(this.#announcing.map((each) => each.ask({ type: 'listed' })));
+    return (responses as readonly (readonly Listed[])[]).flat();
   }
 
   async seen(): Promise<readonly SeenResponse[]> {

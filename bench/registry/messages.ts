@@ -8,7 +8,7 @@ export type Order =
   | { readonly type: 'watch'; readonly count: number; readonly instances: number }
   | { readonly type: 'traffic' }
   | { readonly type: 'made' }
-  /** When each instance last found its registry again, if it noticed that it had lost it. */
+  /** Requests the time at which each instance last re-registered after losing its registry. */
   | { readonly type: 'listed' }
   | { readonly type: 'seen' };
 
@@ -50,7 +50,7 @@ export interface StreamCount {
   readonly outOfOrder: number;
   /** Leases that ran out: instances that could not renew in time. */
   readonly expired: number;
-  /** Keep-alives with a position that no change led to. */
+  /** Keep-alives whose position differs from that of the last change received. */
   readonly unexplained: number;
 }
 

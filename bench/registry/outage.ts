@@ -16,7 +16,7 @@ export interface Comeback {
   readonly verdict: Verdict;
   readonly streams: StreamCount;
   readonly killedUs: number;
-  /** When the last watcher and the last instance that had lost it were back at the registry. */
+  /** When the last watcher or instance reconnected to the registry. */
   readonly allBackUs: number;
   /** From the kill to the new process being ready. */
   readonly awayMs: number;
@@ -64,7 +64,7 @@ async function listedAgain(load: Load, backUs: number): Promise<ReadonlyMap<numb
   );
 }
 
-/** The keep-alives a watcher waits for, each at most a tick late, or the end of the registry's warming. */
+/** The longer of the registry's warm-up and the keep-alives that a watcher waits for after reconnecting. */
 const settleMs = Math.max(
   limits.warmingMs,
   (limits.confirmBeats + 1) * (limits.keepAliveMs + limits.tickMs),
@@ -78,21 +78,21 @@ async function untilExact(
   const startedMs = performance.now();
   for (;;) {
     await pass(1_000);
-    const answers = await load.seen();
+    const responses = await load.seen();
     const verdict = judge(
       made,
-      answers.flatMap((answer) => answer.watchers),
+      responses.flatMap((response) => response.watchers),
       outage,
     );
     if (!isExact(verdict) && performance.now() - startedMs < exactMsMax) continue;
     const streams = { changes: 0, outOfOrder: 0, expired: 0, unexplained: 0 };
-    for (const { streams: own } of answers) {
+    for (const { streams: own } of responses) {
       streams.changes += own?.changes ?? 0;
       streams.outOfOrder += own?.outOfOrder ?? 0;
       streams.expired += own?.expired ?? 0;
       streams.unexplained += own?.unexplained ?? 0;
     }
-    return { verdict, streams, openedUs: Math.max(...answers.flatMap(openedUsOf)) };
+    return { verdict, streams, openedUs: Math.max(...responses.flatMap(openedUsOf)) };
   }
 }
 

@@ -16,7 +16,7 @@ const betweenOwnChangesS = 4;
 /** Time for the last change to reach the watchers. */
 const arriveMs = 500;
 
-/** Per second, over one window; the share is of one core. */
+/** The cost of heartbeats per second, over one window. `cpuShare` is a share of one core. */
 export interface Heartbeats {
   readonly instances: number;
   readonly requests: number;

@@ -41,24 +41,30 @@ type Sum = { -readonly [Key in keyof Verdict]: Verdict[Key] } & { readonly laten
 
 /** Compares what each watcher saw with what the instances did. */
 export function judge(made: readonly Moment[], watchers: readonly Seen[], outage?: Outage): Verdict {
-  const lives = new Map<number, Map<number, number>>();
+  const versionsByInstance = new Map<number, Map<number, number>>();
   for (const { index, version, atUs } of made) {
-    const versions = lives.get(index) ?? new Map<number, number>();
-    lives.set(index, versions.set(version, atUs));
+    const versions = versionsByInstance.get(index) ?? new Map<number, number>();
+    versionsByInstance.set(index, versions.set(version, atUs));
   }
   const sum: Sum = {
-    ...{ watchers: watchers.length, made: made.length - lives.size, seen: 0, missed: 0, overtaken: 0 },
+    ...{
+      watchers: watchers.length,
+      made: made.length - versionsByInstance.size,
+      seen: 0,
+      missed: 0,
+      overtaken: 0,
+    },
     ...{ repeated: 0, invented: 0, wrongLists: 0, latencies: [] },
   };
   for (const seen of watchers) {
     sum.repeated += seen.equalViews;
-    if (!isRight(seen.list, lives)) sum.wrongLists += 1;
+    if (!isRight(seen.list, versionsByInstance)) sum.wrongLists += 1;
     const byIndex = Map.groupBy(seen.moments, ({ index }) => index);
-    for (const [index, versions] of lives) {
+    for (const [index, versions] of versionsByInstance) {
       const back = outage === undefined ? undefined : comebackOf(index, seen, outage);
       judgeInstance(versions, byIndex.get(index) ?? [], back, sum);
     }
-    for (const index of byIndex.keys()) if (!lives.has(index)) sum.invented += 1;
+    for (const index of byIndex.keys()) if (!versionsByInstance.has(index)) sum.invented += 1;
   }
   return sum;
 }
@@ -89,7 +95,7 @@ function judgeInstance(
   }
 }
 
-/** When one instance and one watcher had both found the registry again. */
+/** When one instance and one watcher had both reconnected to the registry. */
 interface Comeback {
   readonly fromUs: number;
   readonly bothUs: number;
@@ -109,9 +115,12 @@ function isOvertaken(version: number, versions: ReadonlyMap<number, number>, bac
   return madeUs <= back.bothUs && nextUs >= back.fromUs && nextUs <= untilUs;
 }
 
-function isRight(list: Seen['list'], lives: ReadonlyMap<number, ReadonlyMap<number, number>>): boolean {
+function isRight(
+  list: Seen['list'],
+  versionsByInstance: ReadonlyMap<number, ReadonlyMap<number, number>>,
+): boolean {
   const shown = new Map(list);
-  for (const [index, versions] of lives) {
+  for (const [index, versions] of versionsByInstance) {
     const newest = Math.max(...versions.keys());
     const expected = newest === endOf(newest) ? undefined : newest;
     if (shown.get(index) !== expected) return false;

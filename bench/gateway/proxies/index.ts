@@ -6,7 +6,7 @@ import { type Child, cpuUsOf, memoryMibOf, startChild } from '../../measure/chil
 import { freePorts } from '../../measure/ports.ts';
 import { startNginxWith, startProgram } from '../../measure/programs.ts';
 
-/** Each starts one worker, in front of an upstream such as `127.0.0.1:20000`. */
+/** Each function starts a proxy with one worker, in front of an upstream such as `127.0.0.1:20000`. */
 export const proxies: Readonly<Record<string, (upstream: string) => Promise<Child>>> = {
   nginx: startNginxProxy,
   HAProxy: startHaproxy,

@@ -34,11 +34,11 @@ async function ask(port: number, command: string): Promise<string | undefined> {
   try {
     await once(socket, 'connect');
     socket.end(`${command}\r\nQUIT\r\n`);
-    const answer = Buffer.concat(await socket.toArray()).toString();
-    if (answer.startsWith('-')) throw new Error(answer);
-    if (answer.startsWith('$-1')) return undefined;
-    const lines = answer.split('\r\n');
-    return answer.startsWith('$') ? lines[1] : lines[0]?.slice(1);
+    const reply = Buffer.concat(await socket.toArray()).toString();
+    if (reply.startsWith('-')) throw new Error(reply);
+    if (reply.startsWith('$-1')) return undefined;
+    const lines = reply.split('\r\n');
+    return reply.startsWith('$') ? lines[1] : lines[0]?.slice(1);
   } finally {
     socket.destroy();
   }
