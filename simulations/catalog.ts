@@ -62,5 +62,5 @@ export function seedsByDefault({ name }: Scenario): number {
 /** The name under which all canaries run together. */
 export const allCanaries = 'canaries';
 
-/** Seeds in which a canary must be found: one in some hundreds shows the rarest. */
+/** A canary must be found within this many seeds. The rarest fails one seed in some hundreds. */
 export const canarySeedsMax = 1_000;

@@ -1,5 +1,5 @@
-// `npm run sim`: whole clusters in one process, on virtual time, with everything that may go wrong.
-// The last line is `N passed, N failed`.
+// `npm run sim`: runs whole clusters in one process, on virtual time, with injected faults. The last line is
+// `N passed, N failed`.
 
 import { parseOptions } from './options.ts';
 import { readRegressions } from './regressions.ts';

@@ -4,7 +4,7 @@ import { allCanaries, canaries, scenarios, seedsByDefault } from './catalog.ts';
 export interface SimulationOptions {
   /** Names of what to run: scenarios, one canary, or all of them. */
   readonly scenario: string | undefined;
-  /** One seed, shown in full. */
+  /** A single seed to run, with its full trace. */
   readonly seed: number | undefined;
   /** The number of seeds per scenario, from 1. If undefined, each scenario uses its default. */
   readonly seeds: number | undefined;

@@ -8,7 +8,7 @@ export class TracePrinter {
   readonly scenario: Scenario;
   readonly #print: (line: string) => void;
   #simulation: Simulation | undefined;
-  #told = 0;
+  #printed = 0;
 
   /** The runs must keep `simulatorLimits.transcriptLinesMax` lines. */
   constructor(scenario: Scenario, print: (line: string) => void) {
@@ -17,9 +17,9 @@ export class TracePrinter {
       ...scenario,
       run: (simulation) => {
         this.#simulation = simulation;
-        this.#told = 0;
+        this.#printed = 0;
         simulation.afterEachStep(() => {
-          if (simulation.recorded - this.#told >= batchMin) this.tell();
+          if (simulation.recorded - this.#printed >= batchMin) this.tell();
         });
         return scenario.run(simulation);
       },
@@ -30,8 +30,8 @@ export class TracePrinter {
   tell(): void {
     const simulation = this.#simulation;
     if (simulation === undefined) return;
-    const fresh = simulation.recorded - this.#told;
-    this.#told = simulation.recorded;
+    const fresh = simulation.recorded - this.#printed;
+    this.#printed = simulation.recorded;
     const lines = simulation.transcript();
     if (fresh > lines.length) this.#print(`... ${fresh - lines.length} lines are left out`);
     if (fresh > 0) for (const line of lines.slice(-fresh)) this.#print(line);

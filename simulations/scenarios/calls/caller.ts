@@ -38,7 +38,7 @@ export class Caller implements ExchangeContext {
   readonly #starvation = new StarvationCheck();
   readonly #attraction: AttractionCheck;
   readonly #nextNumber: () => number;
-  #isWell = false;
+  #isHealed = false;
 
   constructor(options: {
     readonly host: Host;
@@ -103,7 +103,7 @@ export class Caller implements ExchangeContext {
 
   /** Called when all faults are healed. */
   allIsWell(): void {
-    this.#isWell = true;
+    this.#isHealed = true;
     this.#attraction.end();
     this.#starvation.begin();
     this.succeeded = 0;
@@ -124,20 +124,20 @@ export class Caller implements ExchangeContext {
 
   #next(): void {
     const { burstMax, gapMsMax } = this.#plan;
-    const gapMs = this.#isWell ? calmGapMs : 1 + this.#prng.below(gapMsMax);
+    const gapMs = this.#isHealed ? calmGapMs : 1 + this.#prng.below(gapMsMax);
     this.host.clock.setTimer(gapMs, () => {
-      const count = this.#isWell ? 1 : 1 + this.#prng.below(burstMax);
+      const count = this.#isHealed ? 1 : 1 + this.#prng.below(burstMax);
       for (let call = 0; call < count; call++) this.#call();
       this.#next();
     });
   }
 
   #call(): void {
-    const options = this.#isWell ? this.#calmTerms() : this.#terms();
-    const isPoison = !this.#isWell && this.#prng.chance(this.#plan.poisonShare);
+    const options = this.#isHealed ? this.#calmTerms() : this.#terms();
+    const isPoison = !this.#isHealed && this.#prng.chance(this.#plan.poisonShare);
     const { idempotent, timeoutMs } = options;
     const lasts = options.isStream === true || options.becomesStream === true;
-    const isStreamed = lasts || (!this.#isWell && this.#prng.chance(0.05));
+    const isStreamed = lasts || (!this.#isHealed && this.#prng.chance(0.05));
     const request: Request = { number: this.#nextNumber(), idempotent, isPoison, isStreamed };
     const call = new SimulatedCall(this, request, this.host.clock.nowMs() + timeoutMs);
     this.pending.add(call);

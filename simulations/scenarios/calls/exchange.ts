@@ -93,7 +93,7 @@ class SimulatedAttempt implements Sending {
     this.#books = books;
     books.open += 1;
     let opened = false;
-    let answer = '';
+    let responseText = '';
     const connection = books.host.network.connect(target.instance, {
       opened: () => {
         opened = true;
@@ -101,12 +101,12 @@ class SimulatedAttempt implements Sending {
       },
       received: (bytes) => {
         if (!this.#isOpen) return;
-        answer += Buffer.from(bytes).toString();
-        if (answer.startsWith('head\n')) {
-          answer = answer.slice('head\n'.length);
+        responseText += Buffer.from(bytes).toString();
+        if (responseText.startsWith('head\n')) {
+          responseText = responseText.slice('head\n'.length);
           target.committed();
         }
-        if (answer.endsWith('\n')) this.#answered(answer, target);
+        if (responseText.endsWith('\n')) this.#answered(responseText, target);
       },
       closed: () => {
         if (!this.#isOpen) return;
@@ -122,8 +122,8 @@ class SimulatedAttempt implements Sending {
     if (this.#isOpen) this.#close();
   }
 
-  #answered(answer: string, target: Target): void {
-    const [status, retryAfterMs] = answer.trim().split(' ').map(Number);
+  #answered(responseText: string, target: Target): void {
+    const [status, retryAfterMs] = responseText.trim().split(' ').map(Number);
     this.status = status ?? 0;
     this.#close();
     const verdict = verdictOf(this.status);

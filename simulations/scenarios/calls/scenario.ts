@@ -36,7 +36,7 @@ export function callsScenario(mutant?: Mutant): Scenario {
   };
 }
 
-/** Only the requests or one instance are at fault. */
+/** The profile for the regimes `poison` and `fast-failing`, which have no network or host faults. */
 const quiet = { ...calm };
 
 const faultKinds = [
@@ -50,12 +50,12 @@ class CallsSubject implements Subject, InstanceContext {
   readonly #violations: Violations;
   readonly #plan: Plan;
   readonly #directory: Directory;
-  readonly #tempers = new Map<string, Behaviour>();
+  readonly #behaviours = new Map<string, Behaviour>();
   /** The number of times that each call was executed. */
   readonly #executions = new Map<number, number>();
   #caller: Caller | undefined;
   #calls = 0;
-  #isWell = false;
+  #isHealed = false;
 
   constructor(simulation: Simulation, Driver: typeof UpstreamDriver, violations: Violations) {
     this.prng = simulation.prng;
@@ -64,7 +64,7 @@ class CallsSubject implements Subject, InstanceContext {
     this.#plan = drawPlan(simulation.prng, simulation.profile === quiet);
     this.#directory = new Directory(this.#plan.names);
     for (const name of this.#plan.names) {
-      this.#changeTemper(name);
+      this.#changeBehaviour(name);
       simulation.host(name).boot((host) => runInstance(name, host, this));
     }
     simulation.host('caller').boot((host) => {
@@ -80,7 +80,7 @@ class CallsSubject implements Subject, InstanceContext {
         Driver,
         nextNumber,
       });
-      if (this.#isWell) this.#caller.allIsWell();
+      if (this.#isHealed) this.#caller.allIsWell();
     });
     if (this.#plan.regime === 'ordinary') simulation.after(prngDelay(simulation), () => this.#changeList());
     else this.#directory.list();
@@ -91,7 +91,7 @@ class CallsSubject implements Subject, InstanceContext {
   }
 
   temperOf(name: string): Behaviour {
-    return this.#tempers.get(name) ?? well;
+    return this.#behaviours.get(name) ?? well;
   }
 
   executed({ number, idempotent }: Request): void {
@@ -108,8 +108,8 @@ class CallsSubject implements Subject, InstanceContext {
   }
 
   stopLoad(): void {
-    this.#isWell = true;
-    this.#tempers.clear();
+    this.#isHealed = true;
+    this.#behaviours.clear();
     if (this.#plan.regime === 'ordinary') this.#directory.settle(this.prng);
     this.#caller?.allIsWell();
   }
@@ -119,19 +119,19 @@ class CallsSubject implements Subject, InstanceContext {
     return lacking === undefined ? undefined : lacking.join(': ');
   }
 
-  #changeTemper(name: string): void {
-    if (this.#isWell) return;
-    this.#tempers.set(name, drawBehaviour(this.prng, this.#plan, name));
+  #changeBehaviour(name: string): void {
+    if (this.#isHealed) return;
+    this.#behaviours.set(name, drawBehaviour(this.prng, this.#plan, name));
     if (this.#plan.regime !== 'ordinary') return;
-    this.#simulation.after(500 + this.prng.below(8_000), () => this.#changeTemper(name));
+    this.#simulation.after(500 + this.prng.below(8_000), () => this.#changeBehaviour(name));
   }
 
   #changeList(): void {
-    if (this.#isWell) return;
+    if (this.#isHealed) return;
     this.#directory.change(this.prng);
     this.#simulation.after(100 + this.prng.below(4_000), () => this.#changeList());
   }
 }
 
-/** At first the service is still being looked up. */
+/** A random delay that simulates the first discovery lookup. */
 const prngDelay = ({ prng }: Simulation): number => prng.below(300);

@@ -7,7 +7,7 @@ export type CoreEffect = ReturnType<Core['step']>[number];
 export type Attempt = Extract<CoreEffect, { type: 'send' }>['attempt'];
 export type CoreCall = Attempt['call'];
 
-/** An instance as it stood before a step. */
+/** The state of an instance before a step. */
 export interface Standing {
   readonly isEligible: boolean;
   readonly isGone: boolean;

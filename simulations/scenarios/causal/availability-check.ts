@@ -23,11 +23,11 @@ export class AvailabilityCheck {
   }
 
   /** Returns the problem with this response or its absence, or undefined if there is none. */
-  breach(answer: StoreResult | undefined): string | undefined {
+  breach(result: StoreResult | undefined): string | undefined {
     if (!this.#isOwed || !this.#replica.isWellSince(this.#sinceMs)) return undefined;
-    if (answer !== undefined && 'token' in answer) return undefined;
-    const told = answer === undefined ? 'nothing' : JSON.stringify(answer);
-    return `${this.#replica.name} must respond while healthy, but returned ${told} to a ${this.#kind}`;
+    if (result !== undefined && 'token' in result) return undefined;
+    const resultText = result === undefined ? 'nothing' : JSON.stringify(result);
+    return `${this.#replica.name} must respond while healthy, but returned ${resultText} to a ${this.#kind}`;
   }
 }
 

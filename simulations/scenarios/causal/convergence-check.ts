@@ -52,12 +52,12 @@ export class ConvergenceCheck implements Kept {
       });
     } else if (this.#phase === 'ready') {
       this.#phase = 'asking';
-      this.#readSetAside([...this.#options.replicas], []);
+      this.#readQuarantined([...this.#options.replicas], []);
     }
     return this.#phase === 'over' ? undefined : `the aftermath is ${this.#phase}`;
   }
 
-  #readSetAside(left: SimulatedReplica[], found: SetAside[]): void {
+  #readQuarantined(left: SimulatedReplica[], found: SetAside[]): void {
     const replica = left.pop();
     if (replica === undefined) {
       this.setAside = found;
@@ -73,7 +73,7 @@ export class ConvergenceCheck implements Kept {
           `what ${name} set aside is lost: of ${quarantined} writes ${lines.length} are in its files`,
         );
       }
-      this.#readSetAside(left, [...found, ...lines]);
+      this.#readQuarantined(left, [...found, ...lines]);
     });
   }
 
@@ -115,39 +115,39 @@ export class ConvergenceCheck implements Kept {
       done();
       return;
     }
-    const get = (told: (answer: StoreResult) => void) =>
-      replica.store?.get({ key, token: this.#token }, told);
-    this.#ask(replica, 'get', get, (answer) => {
-      const found = answer.kind === 'found' ? (JSON.parse(answer.value) as string) : undefined;
+    const get = (done: (result: StoreResult) => void) =>
+      replica.store?.get({ key, token: this.#token }, done);
+    this.#ask(replica, 'get', get, (result) => {
+      const found = result.kind === 'found' ? (JSON.parse(result.value) as string) : undefined;
       if (found === undefined) this.#session.absent(key);
       else this.#session.get(key, found);
       if (found === value) this.#readAt(index + 1, value, done);
-      else this.#failed(replica, 'get', answer);
+      else this.#failed(replica, 'get', result);
     });
   }
 
   #ask(
     replica: SimulatedReplica,
     what: string,
-    ask: (done: (answer: StoreResult) => void) => void,
-    then: (answer: Success) => void,
+    ask: (done: (result: StoreResult) => void) => void,
+    then: (result: Success) => void,
   ): void {
     const { simulation, areBuffersSmall } = this.#options;
     let last: StoreResult | undefined;
     const late = simulation.after(areBuffersSmall ? patienceOfSmallMs : patienceMs, () =>
       this.#failed(replica, what, last),
     );
-    const answered = (answer: StoreResult): void => {
-      last = answer;
-      const isConfirmed = !('isReplicated' in answer) || answer.isReplicated || areBuffersSmall;
-      if ('token' in answer && isConfirmed) {
+    const answered = (result: StoreResult): void => {
+      last = result;
+      const isConfirmed = !('isReplicated' in result) || result.isReplicated || areBuffersSmall;
+      if ('token' in result && isConfirmed) {
         late.cancel();
-        this.#token = answer.token;
-        simulation.after(simulation.prng.fraction() * 2, () => then(answer));
-      } else if (answer.kind === 'uncovered' && areBuffersSmall) {
+        this.#token = result.token;
+        simulation.after(simulation.prng.fraction() * 2, () => then(result));
+      } else if (result.kind === 'uncovered' && areBuffersSmall) {
         simulation.after(againMs, () => ask(answered));
       } else {
-        this.#failed(replica, what, answer);
+        this.#failed(replica, what, result);
       }
     };
     ask(answered);
@@ -157,9 +157,11 @@ export class ConvergenceCheck implements Kept {
     return this.#options.history.session(key);
   }
 
-  #failed(replica: SimulatedReplica, what: string, answer: StoreResult | undefined): void {
-    const told = answer === undefined ? 'nothing' : JSON.stringify(answer);
-    this.#options.onBroken(`${replica.name} must respond after healing, but returned ${told} to a ${what}`);
+  #failed(replica: SimulatedReplica, what: string, result: StoreResult | undefined): void {
+    const resultText = result === undefined ? 'nothing' : JSON.stringify(result);
+    this.#options.onBroken(
+      `${replica.name} must respond after healing, but returned ${resultText} to a ${what}`,
+    );
   }
 }
 

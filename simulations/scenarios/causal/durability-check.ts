@@ -77,7 +77,7 @@ export class DurabilityCheck {
 /** By key, the writes that may have replaced another write without being the key's final value. */
 class Later {
   readonly #deletes = new Map<string, Version[]>();
-  readonly #setAside = new Map<string, Version[]>();
+  readonly #quarantined = new Map<string, Version[]>();
 
   readonly #isIllegible: boolean;
 
@@ -88,7 +88,7 @@ class Later {
     }
     for (const { key, stamp, dot } of setAside) {
       const [origin = '', sequence] = dot.split(':');
-      add(this.#setAside, key, { stamp, origin, sequence: Number(sequence) });
+      add(this.#quarantined, key, { stamp, origin, sequence: Number(sequence) });
     }
   }
 
@@ -98,7 +98,8 @@ class Later {
 
   isSetAside(write: Write): boolean {
     return (
-      this.#isIllegible || this.#setAside.get(write.key)?.some((version) => covers(version, write)) === true
+      this.#isIllegible ||
+      this.#quarantined.get(write.key)?.some((version) => covers(version, write)) === true
     );
   }
 }

@@ -17,12 +17,15 @@ export const findings = {
 /**
  * A bug planted in the source of the causal store, and the check that has to find it.
  *
- * Left to tests beside the source, as no run of this size meets what they need: stability in one round
- * (`claims.test.ts`: an old copy of a disk whose lost claims only some have heard of), an old copy and a
- * removed replica believed (`peer-admission.test.ts`), undecidable writes resubmitted (`rejoin.test.ts`),
- * changes during a scan (`scan.test.ts`: here tables are read in one turn), writes that are quarantined and
- * not written to their file (`disk.e2e.test.ts`: one run in 150 has any), and what is no matter of safety: a
- * response to an earlier request, and the time after a cut (`store.test.ts`).
+ * Runs of this size do not trigger the following bugs, so tests beside the source cover them:
+ * - stability after one round of claims instead of two (`claims.test.ts`);
+ * - trusting a restored disk or a removed replica (`peer-admission.test.ts`);
+ * - resubmitting a write that may have been deleted (`rejoin.test.ts`);
+ * - missing a change during a scan (`scan.test.ts`), since tables here are read in one turn;
+ * - not saving quarantined writes (`disk.e2e.test.ts`), which occur in only one run in 150.
+ *
+ * Accepting a response to an earlier request and skipping the delay after a partition do not affect safety
+ * (`store.test.ts`).
  */
 export interface Mutant extends SourceMutant {
   readonly foundBy: keyof typeof findings;

@@ -14,12 +14,11 @@ import { Session } from './session.ts';
 const lookEvery = 200;
 
 /**
- * A cluster of three to nine replicas, and clients that move between them, under everything that can go wrong
- * with networks, disks, clocks and processes; now and then an operator removes and adds members. The replicas
- * are those of production, links and journals included. Checked from inside while it runs, and at the end
- * from outside: the history of all clients must be causally consistent, nothing acknowledged may be missing,
- * and when all is healed the replicas must become equal, with no tombstones left. Healthy replicas respond
- * all the time; in the end all of them do.
+ * Runs three to nine production replicas, links and journals included, under network, disk, clock and process
+ * faults. Clients move between replicas, and an operator occasionally removes and adds members. During the
+ * run, invariants are checked and healthy replicas must respond. At the end the clients' history must be
+ * causally consistent, no acknowledged write may be missing, and after all faults are healed the replicas
+ * must all respond and converge, with no tombstones left.
  */
 export function causalScenario(mutant?: Mutant): Scenario {
   let open = mutant === undefined ? openCausalStore : undefined;
@@ -45,7 +44,7 @@ class CausalSubject implements Subject {
   readonly #replicas: readonly SimulatedReplica[];
   readonly #sessions: readonly Session[];
   readonly #promises = new DurabilityCheck();
-  readonly #aftermath: ConvergenceCheck;
+  readonly #convergence: ConvergenceCheck;
   readonly #removed = new Set<SimulatedReplica>();
   #values = 0;
   #events = 0;
@@ -77,15 +76,15 @@ class CausalSubject implements Subject {
           nextValue: () => `v${++this.#values}`,
         }),
     );
-    this.#aftermath = new ConvergenceCheck({
+    this.#convergence = new ConvergenceCheck({
       simulation,
       replicas: this.#replicas,
       history: this.#history,
       areBuffersSmall: buffers?.logRecordsMax !== undefined,
       onBroken: (what) => this.#fail(what),
     });
-    this.#nowAndThen(this.#plan.viewChangeEveryMs, () => this.#changeView());
-    this.#nowAndThen(this.#plan.blackoutEveryMs, () => this.#blackOut());
+    this.#repeatRandomly(this.#plan.viewChangeEveryMs, () => this.#changeView());
+    this.#repeatRandomly(this.#plan.blackoutEveryMs, () => this.#blackOut());
   }
 
   invariant(): string | undefined {
@@ -100,12 +99,12 @@ class CausalSubject implements Subject {
 
   unsettled(): string | undefined {
     // This is called after every event, so the costly comparison of states runs only occasionally.
-    if (this.#events % lookEvery === 0) this.#lacking = this.#look() ?? this.#aftermath.lacking();
+    if (this.#events % lookEvery === 0) this.#lacking = this.#look() ?? this.#convergence.lacking();
     return this.#lacking;
   }
 
   #look(): string | undefined {
-    this.#bringBack();
+    this.#restoreMembers();
     const states = this.#states();
     const [first] = states;
     if (first === undefined || states.length < this.#replicas.length) return 'a replica is not there';
@@ -131,7 +130,7 @@ class CausalSubject implements Subject {
     if (this.#checker.problem !== undefined) return this.#checker.problem;
     const [replica] = this.#replicas;
     const state = replica?.store?.replica.ledger.state;
-    return this.#promises.broken(state, this.#aftermath) ?? this.#inconsistent();
+    return this.#promises.broken(state, this.#convergence) ?? this.#inconsistent();
   }
 
   #fail(what: string): void {
@@ -167,12 +166,12 @@ class CausalSubject implements Subject {
     return this.#replicas.flatMap((replica) => replica.state() ?? []);
   }
 
-  #nowAndThen(everyMs: number, strike: () => void): void {
+  #repeatRandomly(everyMs: number, strike: () => void): void {
     if (everyMs === 0) return;
     this.#simulation.after(this.#simulation.prng.fraction() * 2 * everyMs, () => {
       if (!this.#isLoaded) return;
       strike();
-      this.#nowAndThen(everyMs, strike);
+      this.#repeatRandomly(everyMs, strike);
     });
   }
 
@@ -210,7 +209,7 @@ class CausalSubject implements Subject {
   }
 
   /** At the end, the operator re-adds all replicas, repeating until every member knows. */
-  #bringBack(): void {
+  #restoreMembers(): void {
     if (this.#removed.size === 0 || this.#simulation.prng.chance(0.9)) return;
     for (const whom of this.#removed) {
       for (const { store } of this.#replicas) store?.changeView(whom.address, true, () => {});

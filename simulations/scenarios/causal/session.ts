@@ -88,17 +88,17 @@ export class Session {
     let isSettled = false;
     this.#giveUp = () => settle(undefined);
     // The response or the timeout settles the request, whichever comes first.
-    const settle = (answer: StoreResult | undefined, atMs = simulation.nowMs): void => {
+    const settle = (result: StoreResult | undefined, atMs = simulation.nowMs): void => {
       if (isSettled) return;
       isSettled = true;
-      this.#settle({ operation, replica, atMs }, answer);
+      this.#settle({ operation, replica, atMs }, result);
       this.#later();
     };
     simulation.after(simulation.prng.fraction() * 2, () => {
       if (isSettled) return;
       const duty = new AvailabilityCheck(replica, operation.kind, this.#token, simulation.nowMs);
-      const tell = (answer: StoreResult | undefined): void => {
-        const breach = isSettled ? undefined : duty.breach(answer);
+      const tell = (result: StoreResult | undefined): void => {
+        const breach = isSettled ? undefined : duty.breach(result);
         if (breach !== undefined) this.#options.onBreach(breach);
       };
       simulation.after(patienceMs, () => {
@@ -108,10 +108,10 @@ export class Session {
       // The request never reaches a replica that is down or paused.
       const { answering } = replica;
       if (answering === undefined) return;
-      const done = (answer: StoreResult): void => {
+      const done = (result: StoreResult): void => {
         const atMs = simulation.nowMs;
-        tell(answer);
-        simulation.after(simulation.prng.fraction() * 2, () => settle(answer, atMs));
+        tell(result);
+        simulation.after(simulation.prng.fraction() * 2, () => settle(result, atMs));
       };
       const ask = { ...operation, token: this.#token };
       if (ask.kind === 'put') answering.put({ ...ask, value: JSON.stringify(ask.value) }, done);
@@ -131,43 +131,43 @@ export class Session {
     return { kind: 'get', key };
   }
 
-  #settle(asked: PendingRequest, answer: StoreResult | undefined): void {
-    const { operation, replica } = asked;
-    const told = answer === undefined ? 'no response' : answer.kind;
+  #settle(pending: PendingRequest, result: StoreResult | undefined): void {
+    const { operation, replica } = pending;
+    const resultText = result === undefined ? 'no response' : result.kind;
     this.#options.simulation.note(
       this.#id,
       operation.kind,
-      `${JSON.stringify(operation)} ${replica.name}: ${told}`,
+      `${JSON.stringify(operation)} ${replica.name}: ${resultText}`,
     );
-    if (answer === undefined || answer.kind === 'unsettled') {
+    if (result === undefined || result.kind === 'unsettled') {
       this.#record(operation, 'unknown');
-    } else if (answer.kind === 'uncovered' || answer.kind === 'refused') {
+    } else if (result.kind === 'uncovered' || result.kind === 'refused') {
       if (++this.#refusals >= refusalsMax) this.#beginAnew();
       return;
     } else {
       this.#refusals = 0;
-      this.#options.onToken(this.#token, answer.token);
-      this.#token = answer.token;
-      this.#recordAnswer(asked, answer);
+      this.#options.onToken(this.#token, result.token);
+      this.#token = result.token;
+      this.#recordResult(pending, result);
     }
   }
 
-  #recordAnswer(
+  #recordResult(
     { operation, replica, atMs }: PendingRequest,
-    answer: Extract<StoreResult, { readonly token: string }>,
+    result: Extract<StoreResult, { readonly token: string }>,
   ): void {
     const session = this.#options.history.session(this.#id);
     const { key } = operation;
-    if (answer.kind === 'found') session.get(key, JSON.parse(answer.value) as string);
-    else if (answer.kind === 'absent') {
+    if (result.kind === 'found') session.get(key, JSON.parse(result.value) as string);
+    else if (result.kind === 'absent') {
       // A delete that found nothing may still have written a tombstone, if another write overtook it.
       if (operation.kind === 'delete') this.#record(operation, 'unknown');
       session.absent(key);
     } else {
       this.#record(operation, 'acknowledged');
-      const asked = operation.kind === 'get' ? 1 : operation.copies;
-      const copies = answer.isReplicated ? asked : 1;
-      this.#options.onAcknowledged({ token: answer.token, by: replica, copies, atMs });
+      const requestedCopies = operation.kind === 'get' ? 1 : operation.copies;
+      const copies = result.isReplicated ? requestedCopies : 1;
+      this.#options.onAcknowledged({ token: result.token, by: replica, copies, atMs });
     }
   }
 

@@ -49,7 +49,7 @@ export const mutants: readonly Mutant[] = [
   },
 ];
 
-/** The copy is removed once it is loaded, so it must import everything at once. */
+/** Makes a dynamic import static, because the mutated copy is deleted as soon as it is loaded. */
 const eager = (file: string, path: string, name: string): SourceChange[] => [
   { file, from: `await import('${path}')`, to: name },
   {

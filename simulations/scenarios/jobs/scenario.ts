@@ -9,12 +9,12 @@ import { z } from 'zod';
 export type Library = { readonly withJobs: typeof withJobs };
 
 const Count = defineJob('count', z.int());
-/** These come in pairs, which share a transaction. */
+/** Jobs of this type are enqueued in pairs, in one transaction. */
 const Tally = defineJob('tally', z.int());
 const Call = defineJob('call', z.int(), { group: (n) => n % 2 });
 const [concurrency, groupConcurrency, everyMs] = [3, 2, 20_000];
 
-/** No constraint hides a repeated effect. */
+/** Records an effect. The table has no unique constraint, which would hide a duplicate. */
 const note = (to: Pick<Transaction<AnyTables>, 'insertInto'>, what: string, n: number, at = Date.now()) =>
   to.insertInto('notes').values({ what, n, at }).execute();
 

@@ -15,11 +15,12 @@ export const findings = {
 /**
  * A bug planted in the source of the replicated log, and the check that has to find it.
  *
- * Left to tests beside the source, as runs of this size hardly ever meet what they need: promises that leave
- * before they are durable, or after their term (`outbox.test.ts`; a disk that then lacks them is found out by
- * its mark), own entries counted too early and unconfirmed reads (`leadership.test.ts`), entries accepted
- * after a snapshot that is not durable yet (`consensus.test.ts`), and what a follower is believed to have
- * after it was gone (`progress.test.ts`).
+ * Runs of this size rarely trigger the following bugs, so tests beside the source cover them:
+ * - sending a vote or an acknowledgement before it is durable, or after its term (`outbox.test.ts`), since
+ *   recovery detects a disk that then lacks it;
+ * - counting the leader's own entries too early, and serving unconfirmed reads (`leadership.test.ts`);
+ * - accepting entries after a snapshot that is not durable yet (`consensus.test.ts`);
+ * - keeping a follower's match index after it reconnects (`progress.test.ts`).
  */
 export interface Mutant extends SourceMutant {
   readonly foundBy: keyof typeof findings;

@@ -14,9 +14,9 @@ import { port, SimulatedLog } from './replica.ts';
 const lookEvery = 200;
 
 /**
- * Replicas of the log with everything that may go wrong, and clients that add to a list and look at it.
- * Raft's promises are checked from inside while it runs; at the end one list must explain all that clients
- * saw, with nothing acknowledged missing or twice, and when all is healed the replicas must become equal.
+ * Runs replicas of the log under all faults, with clients that append to a list and read its length. Raft's
+ * invariants are checked during the run. At the end one list must explain all client results, with no
+ * acknowledged append missing or duplicated, and after all faults are healed the replicas must converge.
  */
 export function logScenario(mutant?: Mutant): Scenario {
   let open = mutant === undefined ? openReplicatedLog : undefined;
@@ -69,7 +69,7 @@ class LogSubject implements Subject {
     );
     const options = { simulation, plan, replicas: this.#replicas, history: this.#history };
     this.#clients = Array.from({ length: plan.clients }, (_, at) => new ListClient(`c${at + 1}`, options));
-    if (plan.changeEveryMs > 0) this.#changeNowAndThen();
+    if (plan.changeEveryMs > 0) this.#changeMembersRandomly();
   }
 
   invariant(): string | undefined {
@@ -110,7 +110,7 @@ class LogSubject implements Subject {
   #look(): string | undefined {
     const leader = this.#leader();
     if (leader === undefined) return 'there is no leader';
-    this.#bringBack(leader);
+    this.#restoreMembers(leader);
     const { last, members } = leader.status();
     if (members.filter(({ isVoter }) => isVoter).length < this.#plan.size) return 'a member is not a voter';
     for (const { log, name } of this.#replicas) {
@@ -127,7 +127,7 @@ class LogSubject implements Subject {
     return leaders.sort((one, other) => other.status().term - one.status().term)[0];
   }
 
-  #changeNowAndThen(): void {
+  #changeMembersRandomly(): void {
     const { simulation, plan } = { simulation: this.#simulation, plan: this.#plan };
     simulation.after(simulation.prng.fraction() * 2 * plan.changeEveryMs, () => {
       if (!this.#isLoaded) return;
@@ -140,12 +140,12 @@ class LogSubject implements Subject {
         // Keep at least three members, so that one failure is tolerated.
         if (!isThere || leader.status().members.length > 3) leader.changeMembers(change, () => {});
       }
-      this.#changeNowAndThen();
+      this.#changeMembersRandomly();
     });
   }
 
   /** At the end, re-adds all removed replicas. */
-  #bringBack(leader: ReplicatedLog): void {
+  #restoreMembers(leader: ReplicatedLog): void {
     const { members } = leader.status();
     const missing = this.#replicas.find(({ id }) => members.every((member) => member.id !== id));
     if (missing !== undefined) leader.changeMembers(this.#addition(missing.id), () => {});

@@ -16,7 +16,7 @@ import type {
   WatchRequest,
 } from 'holdfast/registry';
 
-/** Mistakes planted on purpose. Each must be found, or the checks are worth nothing. */
+/** Planted bugs. The checks must find each one, or they prove nothing. */
 export const registryBugs = {
   'expiry-without-revision': 'an expiry is sent without a revision of its own',
   'cold-restart': 'a restarted registry is believed at once, its list empty as it is',

@@ -20,15 +20,19 @@ import { serve } from './server.ts';
 import { addressOf, SimulatedTransport } from './transport.ts';
 
 /**
- * One or two registries, five instances, three watchers, on a network that loses, repeats, delays and
- * divides. Registries and instances crash, pause and come back; instances drain and are replaced. Store,
- * client and cores are those of production; only HTTP is not.
+ * Runs one or two registries, five instances and three watchers under packet loss, duplication, delay and
+ * partitions. Registries and instances crash, pause and restart; instances drain and are replaced. The store,
+ * the client and the cores are production code; only HTTP is simulated.
  *
- * Checked at every step: within one epoch of a registry each change has the next revision, and a watcher gets
- * each exactly once; an incarnation that was removed is not listed again, none supersedes a later one, and
- * none is listed with what it never registered; of an id at most one incarnation is shown; what is known
- * stays known, and changes only on a registry's message; an instance that is running and is heard by its
- * registry is not dropped. In the end all lists are equal and true.
+ * These invariants are checked at every step:
+ * - within one epoch of a registry, revisions are consecutive and a watcher gets each exactly once;
+ * - a removed incarnation is not listed again, none supersedes a later one, and none is listed with data that
+ *   it never registered;
+ * - at most one incarnation of an id is shown;
+ * - a watcher never loses its list, and changes it only on a registry's message;
+ * - a running instance that reaches its registry is not dropped.
+ *
+ * At the end all lists must equal the running instances.
  */
 export function registryScenario(bug?: RegistryBug): Scenario {
   return {
@@ -83,7 +87,7 @@ class RegistrySubject implements Subject {
     }
     for (const name of instances) simulation.host(name).boot((host) => this.#runInstance(name, host));
     for (const name of watchers) simulation.host(name).boot((host) => this.#runWatcher(name, host));
-    this.#drainSomeone();
+    this.#drainRandomInstance();
   }
 
   invariant(): string | undefined {
@@ -189,15 +193,15 @@ class RegistrySubject implements Subject {
     return this.#bug === 'no-renewal' ? new NeverRenewing(transport, host) : transport;
   }
 
-  /** Now and then an instance is replaced as a deployment does it. */
-  #drainSomeone(): void {
+  /** Occasionally drains and replaces an instance, as a deployment does. */
+  #drainRandomInstance(): void {
     const { prng } = this.#simulation;
     this.#simulation.after(500 + prng.below(8_000), () => {
       if (!this.#loads) return;
       const name = instances[prng.below(instances.length)] ?? '';
       const host = this.#simulation.host(name);
       if (host.up && !host.paused) this.#drains.get(name)?.();
-      this.#drainSomeone();
+      this.#drainRandomInstance();
     });
   }
 

@@ -69,12 +69,12 @@ export class Customer {
   /** A customer that gets no response may retry with the same key, at any front end. */
   #buy(purchase: Purchase): void {
     const { simulation, history } = this.#options;
-    const told = history.orders(this.#name, purchase);
+    const recordOutcome = history.orders(this.#name, purchase);
     const wish = { ...purchase, timeoutMs: this.#patienceMs() };
     this.#ask<OrderOutcome>(
       (frontEnd, done) => frontEnd.order({ kind: 'order', wish }, done),
       (outcome) => {
-        told(outcome);
+        recordOutcome(outcome);
         simulation.note(this.#name, `buys ${purchase.key}`, JSON.stringify(outcome));
         if (outcome?.kind === 'accepted') this.#bought.push(purchase);
         const isKnown = outcome !== undefined && outcome.kind !== 'unserved';

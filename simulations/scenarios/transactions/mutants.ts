@@ -37,7 +37,7 @@ export const mutants: readonly Mutant[] = [
     file: 'coordinator/run.ts',
     from: 'if (draft.epoch !== epoch) throw new Fenced();',
     to: '',
-    // Assertions in the core would find it first.
+    // Ignore the core's assertions, which would otherwise find this bug before the scenario's checks.
     besides: [
       {
         file: 'coordinator/scheduler.ts',

@@ -13,7 +13,7 @@ export interface Job {
 
 export const items = [0, 1];
 
-/** No constraint hides a repeated effect. */
+/** The table has no unique constraint, which would hide a duplicated effect. */
 const effects = 'CREATE TABLE effects (id {id}, transaction_id TEXT, what TEXT)';
 
 interface Given {
