@@ -9,13 +9,13 @@ import { limits } from './limits.ts';
 export const messageKinds = {
   /** To the source: requests a lease. It carries the sender's time, which the grant echoes. */
   ask: 1,
-  /** From the source: that time, the lease's length, and the number of the last publication. */
+  /** From the source: the echoed time, the lease's length, and the number of the last publication. */
   grant: 2,
   /** From the source: a publication's number, and the changed keys. */
   told: 3,
   /** To the source: all invalidations up to that number are applied. */
   confirm: 4,
-  /** To the source: everything is dropped, and nothing will be kept. */
+  /** To the source: the subscriber has dropped all entries and stops caching. */
   leave: 5,
 } as const;
 

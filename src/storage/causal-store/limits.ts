@@ -105,7 +105,7 @@ export const limits = {
   /** Entries scanned for a snapshot in one turn. */
   scanEntriesPerTurn: 2_000,
   snapshotChunkBytes: 128 * 1024,
-  /** Maximum characters of the values in those changes. */
+  /** Maximum characters of the values that changed during a scan and are sent in one step at its end. */
   scanRestCharactersMax: 4 * 1024 * 1024,
   /** A snapshot's trailer (the last changes, members and claims) is sent in pieces of this size. */
   snapshotPieceBytes: 256 * 1024,

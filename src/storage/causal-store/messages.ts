@@ -30,7 +30,10 @@ export interface Verdict {
   readonly judgement: Judgement;
   /** Whether the sender knows the receiver's address as a member. */
   readonly listed: boolean;
-  /** The writes that last set these two at the sender, or undefined if it has never heard of the address. */
+  /**
+   * The writes that last set the receiver's membership and its node binding at the sender, or undefined if
+   * the sender has never heard of the address.
+   */
   readonly presenceBy: SetBy | undefined;
   readonly bindingBy: SetBy | undefined;
   /** For a peer judged as restored: a record of its own that it once had but lacked when it greeted. */

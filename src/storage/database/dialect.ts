@@ -94,8 +94,8 @@ class Connection implements DatabaseConnection {
     const session = this.#session;
     const run = (): Promise<Result> =>
       session === undefined
-        ? withRetries(host, () => this.#alone(statement, operation), telemetry.countRetry)
-        : this.#within(session, statement, operation);
+        ? withRetries(host, () => this.#standalone(statement, operation), telemetry.countRetry)
+        : this.#inTransaction(session, statement, operation);
     const named = (error: unknown): never => {
       nameStatement(error, statement);
       throw error;
@@ -145,7 +145,7 @@ class Connection implements DatabaseConnection {
     await session?.rollback();
   }
 
-  async #within(session: Session, statement: Statement, { name }: Operation): Promise<Result> {
+  async #inTransaction(session: Session, statement: Statement, { name }: Operation): Promise<Result> {
     // A rollback to a savepoint makes the transaction usable again.
     if (this.#failure !== undefined && name !== 'ROLLBACK') throw this.#failure;
     try {
@@ -162,7 +162,7 @@ class Connection implements DatabaseConnection {
     }
   }
 
-  async #alone(statement: Statement, { name, kind }: Operation): Promise<Result> {
+  async #standalone(statement: Statement, { name, kind }: Operation): Promise<Result> {
     const { engine, telemetry, stalenessMsMax } = this.#options;
     if (this.#options.kind === 'migration lock') {
       return this.#send(statement, (bound) => engine.run(bound, 'migration'));

@@ -32,7 +32,7 @@ export class AppendQueue {
   }
 
   append(bytes: Uint8Array): void {
-    if (this.#refused.length > 0 || !this.#give(bytes)) {
+    if (this.#refused.length > 0 || !this.#tryAppend(bytes)) {
       this.#refused.push(bytes);
       this.#notify();
     }
@@ -50,12 +50,12 @@ export class AppendQueue {
 
   #retry(): void {
     let given = 0;
-    while (given < this.#refused.length && this.#give(this.#refused[given] as Uint8Array)) given++;
+    while (given < this.#refused.length && this.#tryAppend(this.#refused[given] as Uint8Array)) given++;
     this.#refused.splice(0, given);
     this.#notify();
   }
 
-  #give(bytes: Uint8Array): boolean {
+  #tryAppend(bytes: Uint8Array): boolean {
     const { journal } = this.#options;
     if (journal !== undefined) return journal.append(bytes, this.#onDurable);
     this.#onDurable();

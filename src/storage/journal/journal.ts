@@ -208,18 +208,18 @@ export class OpenedJournal implements Journal {
 
   *#makeSnapshot(position: number, next: () => Uint8Array | undefined): Steps<number> {
     const { disk, folder, past } = this.#opened;
-    const givenUp = (): DiskFailure | undefined => this.#whyGiveUp(position);
+    const givenUp = (): DiskFailure | undefined => this.#abortReason(position);
     const covered = (done: () => void): void => this.#whenCovered(position, done);
     // A preallocation in progress would take the space that the snapshot needs.
     if (this.#preallocator.full) yield* after((done) => this.#preallocator.whenSettled(done));
     const bytes = yield* writeSnapshot({ disk, folder, position, next, givenUp, covered });
-    yield* this.#secureNames();
+    yield* this.#syncDirectory();
     past.segmentIndex.addSnapshot(position);
     yield* this.#retire();
     return bytes;
   }
 
-  #whyGiveUp(position: number): DiskFailure | undefined {
+  #abortReason(position: number): DiskFailure | undefined {
     if (this.#stopped) return { kind: 'closed', message: 'The journal is closed.' };
     // Avoids a deadlock: the snapshot waits for the records, and they wait for the space that it holds.
     const inVain =
@@ -238,7 +238,7 @@ export class OpenedJournal implements Journal {
       done();
     };
     this.#reviewWait = () => {
-      if (this.#whyGiveUp(position) !== undefined) end();
+      if (this.#abortReason(position) !== undefined) end();
     };
     this.#reviewWait();
     if (!isOver) this.#commit.whenDurable(position, end);
@@ -248,7 +248,7 @@ export class OpenedJournal implements Journal {
    * Makes the name of an installed snapshot durable. A failure leaves the state on disk unknown, so it is
    * fatal.
    */
-  *#secureNames(): Steps<void> {
+  *#syncDirectory(): Steps<void> {
     const { disk, folder, clock } = this.#opened;
     for (;;) {
       const synced = yield* attempt<void>((done) => disk.syncDirectory(folder, done));

@@ -15,7 +15,7 @@ export function temporaryName(position: number): string {
   return `${snapshotName(position)}.tmp`;
 }
 
-/** The quarantine file for a file's damaged bytes. All files of one damage share a `turn`. */
+/** The quarantine file for a file's damaged bytes. `turn` numbers the incident, which may span files. */
 export function asideName(name: string, turn: number): string {
   return `${name}.damaged-${turn}`;
 }
@@ -54,7 +54,7 @@ export function readNames(names: readonly string[]): Listing {
   return { segments, snapshots, temporaries, asides, nextNumber: highest + 1 };
 }
 
-/** The turn of the next damage, and the files of turns that are too old to be kept beside it. */
+/** Returns the number of the next damage incident, and the quarantine files that are too old to keep. */
 export function nextTurn(asides: Listing['asides']): { readonly turn: number; readonly tooOld: string[] } {
   const turns = [...new Set(asides.map((quarantine) => quarantine.turn))].sort((one, other) => other - one);
   const kept = new Set(turns.slice(0, limits.damagesKeptMax - 1));

@@ -31,7 +31,7 @@ export class SegmentPreallocator {
   #retryMs: number = limits.fullRetryMs;
   #full = false;
   /** The last segment was shrunk to its assigned records, so the next can be taken only once it exists. */
-  #isShort = false;
+  #isShrunk = false;
   #yields = false;
   #stopped = false;
   #settled: (() => void)[] = [];
@@ -43,7 +43,7 @@ export class SegmentPreallocator {
 
   /** Whether the disk lacks space for the next segment. Creation is retried until it succeeds. */
   get full(): boolean {
-    return this.#full || this.#isShort;
+    return this.#full || this.#isShrunk;
   }
 
   /** Whether the disk also lacks space for the records already assigned to that segment. */
@@ -114,7 +114,7 @@ export class SegmentPreallocator {
     run(segment.make(this.#options), (outcome) => {
       this.#isInProgress = false;
       if (outcome.ok) this.#made(segment);
-      else if (outcome.failure.kind === 'full' && segment.shrink()) this.#makeShort(segment);
+      else if (outcome.failure.kind === 'full' && segment.shrink()) this.#shrink(segment);
       else if (isShortage(outcome.failure)) this.#makeLater(segment);
       else this.#options.failed(outcome.failure);
       if (this.#isInProgress) return;
@@ -125,20 +125,20 @@ export class SegmentPreallocator {
   }
 
   /** A snapshot, which frees space, would otherwise have to wait for the records assigned to this segment. */
-  #makeShort(segment: Segment): void {
-    this.#isShort = true;
+  #shrink(segment: Segment): void {
+    this.#isShrunk = true;
     this.#make(segment);
   }
 
   #made(segment: Segment): void {
     this.#making = undefined;
-    if (this.#isShort && segment !== this.#next) {
+    if (this.#isShrunk && segment !== this.#next) {
       // The segment is used up, so there is capacity again only when the next one exists.
       this.#options.ready();
       if (!this.#yields) this.prepare();
       return;
     }
-    this.#isShort = false;
+    this.#isShrunk = false;
     this.#retryMs = limits.fullRetryMs;
     if (this.#full) this.#options.observe({ type: 'room' });
     this.#full = false;

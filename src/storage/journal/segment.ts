@@ -73,7 +73,8 @@ export class Segment {
     try {
       yield* this.#fill(this.#file, toBytes);
     } catch (error) {
-      if (error instanceof StepFailure && error.failure.kind === 'full') yield* this.#giveBack(this.#file);
+      if (error instanceof StepFailure && error.failure.kind === 'full')
+        yield* this.#releaseSpace(this.#file);
       throw error;
     }
     if (sizeBytes === 0) yield* perform<void>((done) => disk.syncDirectory(folder, done));
@@ -96,7 +97,7 @@ export class Segment {
     }
   }
 
-  *#giveBack(file: DiskFile): Steps<void> {
+  *#releaseSpace(file: DiskFile): Steps<void> {
     this.#filledBytes = this.#sizeBytes;
     yield* attempt<void>((done) => file.truncate(this.#filledBytes, done));
   }

@@ -52,8 +52,8 @@ export function watchCausalStore(meter: Meter, store: CausalStore): void {
     (report) => {
       const { members, nodes, applied } = replica.ledger.state;
       for (const { address, binding } of members.present()) {
-        const life = binding.node === undefined ? undefined : nodes.current(binding.node);
-        if (life !== undefined) report(applied.get(life) ?? 0, address, life);
+        const incarnation = binding.node === undefined ? undefined : nodes.current(binding.node);
+        if (incarnation !== undefined) report(applied.get(incarnation) ?? 0, address, incarnation);
       }
     },
   );

@@ -12,8 +12,8 @@ export const limits = {
    */
   electionStepMs: 100,
   /**
-   * The same step when the link to the leader has broken: its process is gone, or will soon show that it is
-   * not.
+   * Replaces `electionStepMs` when the link to the leader has broken. The leader has then probably exited; if
+   * not, it reconnects soon.
    */
   lostLeaderStepMs: 30,
   /**

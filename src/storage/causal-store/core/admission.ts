@@ -39,7 +39,7 @@ export class Admission {
   #incoming: Incoming | undefined;
   #epochs = 0;
   #lastAsked: string | undefined;
-  /** When there last was a peer to exchange with. */
+  /** The last time at which this replica could exchange records with any peer. */
   #lastOpenMs = 0;
   /** The peers that get a snapshot, by the sequence of the record that admits them. */
   readonly #admitted = new Map<number, { readonly peer: Peer; readonly epoch: number }>();
@@ -57,7 +57,7 @@ export class Admission {
   onVerdict(peer: Peer, verdict: Verdict, nowMs: number): void {
     const { ledger, exchange } = this.#options;
     const { judgement } = verdict;
-    // The peer judged by a greeting that is older than what it has since heard of this replica.
+    // The peer judged an outdated greeting: this replica does have the record that it is said to lack.
     const isOutOfDate = judgement === 'restored' && !isTrueOf(ledger.state, verdict);
     if (isOutOfDate && !peer.isGreetedAgain) {
       peer.isGreetedAgain = true;
@@ -108,7 +108,7 @@ export class Admission {
     const { ledger, exchange, letIn } = this.#options;
     if (ledger.isPublishing || this.isDiskFull || !exchange.canSendSnapshot(peer)) return;
     for (const { isUp, verdict } of exchange.peers) if (isUp && verdict?.judgement === 'fenced') return;
-    if (this.#joining !== undefined && !this.#givesWayTo(peer)) return;
+    if (this.#joining !== undefined && !this.#winsTieBreak(peer)) return;
     const { members } = ledger.state;
     const own = members.get(ledger.own.address);
     if (own?.presence.present !== true || (peer.judgement === 'open' && !isFormal(own))) return;
@@ -124,7 +124,7 @@ export class Admission {
   /**
    * If all replicas request to join and none admits, the one with the lowest incarnation admits the others.
    */
-  #givesWayTo({ greeting }: Peer): boolean {
+  #winsTieBreak({ greeting }: Peer): boolean {
     return this.#incoming === undefined && (greeting?.origin ?? '') > this.#options.ledger.own.origin;
   }
 
@@ -212,7 +212,7 @@ export class Admission {
     const { ledger, newId } = this.#options;
     const { address } = ledger.own;
     const { node } = must(this.#joining, 'a replica that takes a whole snapshot has requested to join');
-    const leaves = this.#leftBehind();
+    const leaves = this.#formerAddress();
     return { node, start: 1, origin: newId(), address, stamp: ledger.nextStamp(wallMs), leaves };
   }
 
@@ -220,7 +220,7 @@ export class Admission {
    * The old address at which the others still expect this disk, because news of its move never reached them.
    * Undefined if a replica responds there: this disk is then a copy of that replica's.
    */
-  #leftBehind(): string | undefined {
+  #formerAddress(): string | undefined {
     const { ledger, exchange } = this.#options;
     const { node, address } = ledger.own;
     const known = ledger.staged.header?.members ?? [];

@@ -55,7 +55,7 @@ describe('ClaimSchedule', () => {
     expect(claiming.next()).toEqual({ dependencies: dots('c1'), isEcho: false });
   });
 
-  it('echoes the claims of peers but never echoes an echo', () => {
+  it('claims the claims of peers once (an echo), but never claims an echo', () => {
     const claiming = new Claiming();
     claiming.apply(claim('b1', 'a1'));
     expect(claiming.next()).toEqual({ dependencies: dots('b1'), isEcho: true });

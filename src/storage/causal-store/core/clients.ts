@@ -33,7 +33,7 @@ export class Clients {
   readonly #options: ClientsOptions;
   readonly #waits: WaitingRequests;
   /** Writes that wait only for a received snapshot to become durable and be published. */
-  readonly #leaping = new WaitingRequests(limits.durableWaitMs);
+  readonly #awaitingSnapshot = new WaitingRequests(limits.durableWaitMs);
   /** Requests whose record is not durable yet, by sequence. */
   readonly #writing = new Map<number, Writing>();
   /** Pending membership changes, also by sequence. */
@@ -47,12 +47,12 @@ export class Clients {
 
   get dueMs(): number {
     const durableMs = Math.min(firstDueMs(this.#writing), firstDueMs(this.#viewChanges));
-    return Math.min(this.#waits.dueMs, this.#leaping.dueMs, this.#confirmations.dueMs, durableMs);
+    return Math.min(this.#waits.dueMs, this.#awaitingSnapshot.dueMs, this.#confirmations.dueMs, durableMs);
   }
 
   /** The number of requests that wait for their token's dependencies or for a snapshot's publication. */
   get waiting(): number {
-    return this.#waits.size + this.#leaping.size;
+    return this.#waits.size + this.#awaitingSnapshot.size;
   }
 
   /** Returns the response to a read whose token is covered, without waiting. */
@@ -60,18 +60,18 @@ export class Clients {
     const { state } = this.#options.ledger;
     if (!state.coversAll(token)) return undefined;
     const write = state.table.get(key);
-    if (write === undefined) return { kind: 'absent', token: this.#freed(token) };
+    if (write === undefined) return { kind: 'absent', token: this.#withStandIns(token) };
     const seen = this.#tokenAfter(token, write);
     if (write.value === undefined) return { kind: 'absent', token: seen };
     return { kind: 'found', value: write.value, token: seen };
   }
 
   request(request: Request, nowMs: number, wallMs: number): void {
-    if (this.#isReady(request)) this.#carryOut(request, nowMs, wallMs);
+    if (this.#isReady(request)) this.#execute(request, nowMs, wallMs);
     else if (request.token === 'unknown') this.#respond(request.id, { kind: 'uncovered' });
     else {
       const isCovered = this.#options.ledger.state.coversAll(request.token);
-      const waits = isCovered ? this.#leaping : this.#waits;
+      const waits = isCovered ? this.#awaitingSnapshot : this.#waits;
       if (!waits.add(request, nowMs)) this.#respond(request.id, { kind: 'refused', why: 'busy' });
     }
   }
@@ -80,8 +80,8 @@ export class Clients {
   covered(nowMs: number, wallMs: number, takesWrites: boolean): void {
     const isReady = (request: Request): boolean =>
       (takesWrites || request.kind === 'get') && this.#isReady(request);
-    for (const waits of [this.#leaping, this.#waits]) {
-      for (const request of waits.ready(isReady)) this.#carryOut(request, nowMs, wallMs);
+    for (const waits of [this.#awaitingSnapshot, this.#waits]) {
+      for (const request of waits.ready(isReady)) this.#execute(request, nowMs, wallMs);
     }
   }
 
@@ -130,7 +130,8 @@ export class Clients {
 
   expire(nowMs: number): void {
     for (const { id } of this.#waits.expired(nowMs)) this.#respond(id, { kind: 'uncovered' });
-    for (const { id } of this.#leaping.expired(nowMs)) this.#respond(id, { kind: 'refused', why: 'busy' });
+    for (const { id } of this.#awaitingSnapshot.expired(nowMs))
+      this.#respond(id, { kind: 'refused', why: 'busy' });
     for (const [sequence, { request, dueMs }] of this.#writing) {
       if (dueMs > nowMs) break;
       this.#writing.delete(sequence);
@@ -159,7 +160,7 @@ export class Clients {
     return state.coversAll(request.token);
   };
 
-  #carryOut(request: Request, nowMs: number, wallMs: number): void {
+  #execute(request: Request, nowMs: number, wallMs: number): void {
     const token = request.token as readonly Dot[];
     if (request.kind === 'get') {
       this.#respond(request.id, this.read(request.key, token) as RequestResult);
@@ -196,17 +197,17 @@ export class Clients {
   #dependencies(token: readonly Dot[]): readonly Dot[] {
     const { own } = this.#options.ledger;
     const isOwn = ({ origin }: Dot): boolean => origin === own.origin;
-    return this.#freed(token.some(isOwn) ? token.filter((dot) => !isOwn(dot)) : token);
+    return this.#withStandIns(token.some(isOwn) ? token.filter((dot) => !isOwn(dot)) : token);
   }
 
   #tokenAfter(token: readonly Dot[], write: Write): readonly Dot[] {
     const { state, own } = this.#options.ledger;
-    const after = advance(state.claims, this.#freed(token), write, write.dependencies);
+    const after = advance(state.claims, this.#withStandIns(token), write, write.dependencies);
     return gather(state.claims, own.origin, after);
   }
 
   /** Replaces dots with their stand-ins. */
-  #freed(token: readonly Dot[]): readonly Dot[] {
+  #withStandIns(token: readonly Dot[]): readonly Dot[] {
     const { nodes, applied } = this.#options.ledger.state;
     if (!token.some((dot) => nodes.standInFor(applied, dot) !== dot)) return token;
     const freed = new Map<string, number>();

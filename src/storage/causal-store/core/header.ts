@@ -33,11 +33,11 @@ export function writeHeader(to: ByteWriter, state: State): void {
     if (binding.node !== undefined) to.id(binding.node);
     writeSetBy(to, binding.by);
   });
-  writeList(to, [...state.nodes.lives], (life) => {
-    to.id(life.origin);
-    to.id(life.node);
-    to.varint(life.start);
-    to.varint(life.stamp);
+  writeList(to, [...state.nodes.lives], (incarnation) => {
+    to.id(incarnation.origin);
+    to.id(incarnation.node);
+    to.varint(incarnation.start);
+    to.varint(incarnation.stamp);
   });
   writeList(to, [...state.nodes.abandoned], ([origin, by]) => {
     to.id(origin);
@@ -70,7 +70,7 @@ export function readHeader(reader: ByteReader): Header {
     presence: { present: reader.u8() === 1, by: readSet(reader) },
     binding: { node: reader.u8() === 1 ? reader.id() : undefined, by: readSet(reader) },
   }));
-  const lives = readList(reader, () => ({
+  const incarnations = readList(reader, () => ({
     origin: reader.id(),
     node: reader.id(),
     start: reader.varint(),
@@ -89,7 +89,7 @@ export function readHeader(reader: ByteReader): Header {
   }));
   const stamps = [
     ...members.flatMap(({ presence, binding }) => [presence.by.stamp, binding.by.stamp]),
-    ...lives.map(({ stamp }) => stamp),
+    ...incarnations.map(({ stamp }) => stamp),
   ];
   return {
     applied,
@@ -101,7 +101,7 @@ export function readHeader(reader: ByteReader): Header {
     mergeInto: (state) => {
       for (const [origin, sequence] of applied) raise(state.applied, origin, sequence);
       for (const member of members) state.members.merge(member);
-      for (const life of lives) state.nodes.addLife(life);
+      for (const incarnation of incarnations) state.nodes.addLife(incarnation);
       for (const [origin, by] of abandoned) state.nodes.abandon(origin, by);
       for (const { origin, upTo, by } of vouched) state.nodes.vouch(origin, { upTo, by });
       for (const { claimer, origin, steps } of claims) {

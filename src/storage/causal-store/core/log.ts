@@ -86,7 +86,7 @@ export class Log {
     return position;
   }
 
-  /** Drops all records so far, because the state has advanced by another route. */
+  /** Drops all records, because a snapshot has advanced the state past them. */
   clear(): void {
     while (this.#records.size > 0) this.#drop();
   }

@@ -24,7 +24,7 @@ interface StandIn extends Vouch {
 
 /** Maps incarnations to their nodes, as learnt from their opening records. */
 export class Nodes {
-  readonly #lives = new Map<string, Incarnation>();
+  readonly #incarnations = new Map<string, Incarnation>();
   readonly #current = new Map<string, Incarnation>();
   /**
    * By incarnation, the last of the records that resubmitted its writes. Any of them suffices: keeping only
@@ -40,7 +40,7 @@ export class Nodes {
   }
 
   addLife(life: Incarnation): void {
-    this.#lives.set(life.origin, life);
+    this.#incarnations.set(life.origin, life);
     const known = this.#current.get(life.node);
     if (known === undefined || isLater(life, known)) this.#current.set(life.node, life);
   }
@@ -76,7 +76,7 @@ export class Nodes {
   }
 
   nodeOf(origin: string): string | undefined {
-    return this.#lives.get(origin)?.node;
+    return this.#incarnations.get(origin)?.node;
   }
 
   /** Whether `vector` covers the dot or its stand-in. */
@@ -110,7 +110,7 @@ export class Nodes {
   }
 
   get lives(): Iterable<Incarnation> {
-    return this.#lives.values();
+    return this.#incarnations.values();
   }
 
   get vouched(): Iterable<readonly [string, Vouch]> {
@@ -130,7 +130,7 @@ export class Nodes {
   }
 }
 
-/** Positive if the first stands in for more records or, failing that, was written later in the order. */
+/** Positive if `one` stands in for more records than `other`. Ties are broken by dot. */
 function compare(one: StandIn, other: StandIn): number {
   if (one.upTo !== other.upTo) return one.upTo > other.upTo ? 1 : -1;
   if (one.by.origin !== other.by.origin) return one.by.origin > other.by.origin ? 1 : -1;

@@ -15,7 +15,7 @@ export type Note =
   | { readonly note: 'quarantine-kept'; readonly origin: string };
 
 export interface Identity {
-  /** The disk's: 16 hexadecimal digits, drawn when it was new. */
+  /** The id of the disk: 16 hexadecimal digits, drawn at random when it was first used. */
   readonly node: string;
   readonly start: number;
   /** The incarnation. */

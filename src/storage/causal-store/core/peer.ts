@@ -67,7 +67,7 @@ export class Peer {
     this.takes = false;
   }
 
-  /** Whether the peer needs admission, because it is not counted on or does not know this replica. */
+  /** Whether the peer needs admission, because it must rejoin or does not know this replica. */
   get mayJoin(): boolean {
     if (this.judgement === 'open') return this.verdict?.judgement === 'rejoin';
     return this.judgement === 'rejoin' || this.judgement === 'restored';

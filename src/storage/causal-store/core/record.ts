@@ -19,7 +19,7 @@ export interface VersionId extends Dot {
 }
 
 interface RecordHead extends Dot {
-  /** The shard group the dot belongs to. */
+  /** The shard group that the dot belongs to. */
   readonly group: number;
   readonly stamp: number;
   /** The records that must be applied before this one, besides the earlier ones of its own stream. */

@@ -222,7 +222,7 @@ export class Replica implements Core<Event, Effect> {
   #start(nowMs: number): void {
     const { address, newId, list } = this.#options;
     const was = this.#ledger.identity;
-    for (const quarantine of this.#ledger.quarantines) this.#setAside(quarantine);
+    for (const quarantine of this.#ledger.quarantines) this.#quarantine(quarantine);
     this.#startedAtMs = nowMs;
     this.#admission.started(nowMs);
     const identity = {
@@ -279,13 +279,13 @@ export class Replica implements Core<Event, Effect> {
       return;
     }
     const { address, present } = change;
-    const who = present ? undefined : this.#speakerFor(address);
+    const who = present ? undefined : this.#incarnationAt(address);
     this.#writeMember({ address, present, who, rebinds: false });
     this.#clients.completeViewChange(this.#ledger.ownSequence, change.id, nowMs);
   }
 
   /** The incarnation at an address, as far as this replica knows. */
-  #speakerFor(address: string): string | undefined {
+  #incarnationAt(address: string): string | undefined {
     const { members, nodes } = this.#ledger.state;
     const node = members.get(address)?.binding.node;
     const current = node === undefined ? undefined : nodes.current(node);
@@ -329,7 +329,7 @@ export class Replica implements Core<Event, Effect> {
     const hasRejoined = quarantine !== undefined;
     this.#admission.published(keys, hasRejoined);
     if (hasRejoined) {
-      this.#setAside(quarantine);
+      this.#quarantine(quarantine);
       this.#clients.restarted();
       this.#claims.opened(this.#ledger.state.applied, nowMs);
       this.#exchange.greetAll();
@@ -340,7 +340,7 @@ export class Replica implements Core<Event, Effect> {
     }
   }
 
-  #setAside(quarantine: Quarantine): void {
+  #quarantine(quarantine: Quarantine): void {
     const writes = quarantine.writes.length;
     if (writes === 0) return;
     this.#effects.push({ type: 'quarantine', quarantine });

@@ -83,7 +83,7 @@ export class Scan {
     return false;
   }
 
-  /** The remainder has to be sent in one step, which blocks other work. */
+  /** Whether too much has changed to send it in one final step, which blocks other work. */
   #isRestLong(): boolean {
     if (this.#changed.size > this.#buffers.scanRestMax) return true;
     let characters = 0;

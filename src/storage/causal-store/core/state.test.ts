@@ -54,7 +54,7 @@ describe('a state', () => {
     });
   });
 
-  it('covers what it has applied', () => {
+  it('covers the dots of the records that it has applied', () => {
     const state = new State();
     state.apply(write('a1'));
     expect(state.covers(dot('a1'))).toBe(true);

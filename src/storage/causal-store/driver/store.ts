@@ -306,7 +306,7 @@ export class CausalStore {
         this.#peers?.cutOff(effect.peer);
         break;
       case 'quarantine':
-        this.#setAside(effect.quarantine);
+        this.#saveQuarantine(effect.quarantine);
         break;
       case 'report':
         this.#parts.observe(effect.report);
@@ -340,7 +340,7 @@ export class CausalStore {
   /**
    * Retries until the file is written. Meanwhile the journal, which also has the writes, is not compacted.
    */
-  #setAside(quarantine: Quarantine, isRetry = false): void {
+  #saveQuarantine(quarantine: Quarantine, isRetry = false): void {
     const { host, folder, observe } = this.#parts;
     const { origin } = quarantine;
     const kept = (): void => this.#do({ type: 'quarantine-kept', origin });
@@ -356,7 +356,7 @@ export class CausalStore {
       }
       if (!isRetry) observe({ type: 'quarantine-failed', message });
       host.clock.setTimer(limits.quarantineRetryMs, () => {
-        if (!this.#isClosed) this.#setAside(quarantine, true);
+        if (!this.#isClosed) this.#saveQuarantine(quarantine, true);
       });
     });
   }

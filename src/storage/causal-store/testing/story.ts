@@ -9,7 +9,7 @@ export class Story {
   readonly #lines: string[] = [];
   /** Display names by incarnation: `r1.2` is the second incarnation of r1. */
   readonly #names = new Map<string, string>();
-  readonly #lives = new Map<string, number>();
+  readonly #incarnations = new Map<string, number>();
 
   constructor(title: string, size: number) {
     this.#lines.push(title, '='.repeat(title.length), '');
@@ -99,8 +99,8 @@ export class Story {
 
   #learn(replica: string, origin: string): void {
     if (this.#names.has(origin)) return;
-    const life = (this.#lives.get(replica) ?? 0) + 1;
-    this.#lives.set(replica, life);
+    const life = (this.#incarnations.get(replica) ?? 0) + 1;
+    this.#incarnations.set(replica, life);
     this.#names.set(origin, `${replica}.${life}`);
   }
 }

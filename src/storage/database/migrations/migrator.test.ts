@@ -77,7 +77,7 @@ it('a SQLite file of release 0b06e541 is adopted, and its columns keep their mea
   await expectAdoption(place, { is_sale: 1, note: '{"a":1}' });
 });
 
-it('a SQLite file of release 0b06e541 binds numbers as floats, until a migration ends that', async () => {
+it('a SQLite file of release 0b06e541 binds numbers as floats, until its marker is dropped', async () => {
   const { place } = await removing(newSqlite());
   copyFileSync(new URL('testdata/0b06e541.sqlite', import.meta.url), place.file);
   const select = sql`SELECT cents / ${2} AS half, CAST(${5} AS TEXT) AS text FROM prices`;

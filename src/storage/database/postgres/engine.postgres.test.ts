@@ -81,7 +81,7 @@ it.each(['transaction', 'statement'])(
   },
 );
 
-it('no statement runs behind a BEGIN that fails', async () => {
+it('no pipelined statement runs after a failed BEGIN', async () => {
   const { place } = await removing(newPostgres());
   const [db, engine] = [await openNotes(place), await openEngine(place, { host })];
   onTestFinished(() => engine.close());

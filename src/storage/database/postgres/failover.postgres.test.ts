@@ -7,7 +7,7 @@ it('writes follow a promoted replica: none is lost or doubled, and reads return 
   const cluster = await removing(PostgresCluster.start({ replicas: 2 }));
   await cluster.primary.ask('CREATE USER app IN ROLE pg_read_all_stats; GRANT ALL ON SCHEMA public TO app');
   const db = await openNotes({ url: cluster.place.url.replace('postgres@', 'app@') });
-  // Without the constraint a repeated write would show.
+  // Drop the unique constraint, which would hide a duplicated write.
   await sql`ALTER TABLE notes DROP CONSTRAINT notes_text_key`.execute(db);
   const outcomes = new Map<string, 'stored' | 'refused' | 'unknown'>();
   const stored = () => [...outcomes].flatMap(([text, outcome]) => (outcome === 'stored' ? [text] : []));
@@ -56,7 +56,7 @@ it('a lost response to COMMIT is unknown after a crash or a failover, which reus
   await primary.ask('CREATE USER app; GRANT ALL ON SCHEMA public TO app');
   const url = cluster.place.url.replace(primary.name, proxy.name).replace('postgres@', 'app@');
   const db = await openNotes({ url });
-  // Without a crash, a user without privileges can resolve it.
+  // Without a crash, even an unprivileged user can determine the outcome of the commit.
   await Promise.all([proxy.loseNextCommit('response'), add(db, 'resolved')]);
   const crashBackend = async () => {
     const select = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'";

@@ -24,7 +24,7 @@ export class ConnectionPool {
     this.#url = url;
     // A transaction may wait at a breakpoint for any time.
     const isDebugged = process.execArgv.some((argument) => argument.startsWith('--inspect'));
-    // As startup parameters, PgBouncer would refuse these.
+    // These are sent with SET, because PgBouncer refuses them as startup parameters.
     const settings =
       (url.schema === undefined ? '' : `SET search_path = ${quoteIdentifier(url.schema)}; `) +
       `SET statement_timeout = ${statementTimeoutMs}; ` +

@@ -158,14 +158,14 @@ class PostgresTransaction implements Session {
     const { clock } = this.#parts;
     const endMs = retryDeadlineMs(clock);
     for (;;) {
-      const status = await this.#askStatus(id).catch(() => 'in progress' as const);
+      const status = await this.#queryStatus(id).catch(() => 'in progress' as const);
       if (status !== 'in progress') return status;
       if (clock.nowMs() + limits.backoffMsMax >= endMs) return 'unknown';
       await after(clock, limits.backoffMsMax);
     }
   }
 
-  async #askStatus(id: string): Promise<'committed' | 'aborted' | 'in progress' | 'unknown'> {
+  async #queryStatus(id: string): Promise<'committed' | 'aborted' | 'in progress' | 'unknown'> {
     const { cluster, epoch } = this.#parts;
     const connection = await cluster.primary('write').acquire();
     // In another epoch the id may belong to another transaction. The WAL message makes this statement wait

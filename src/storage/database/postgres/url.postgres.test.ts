@@ -16,7 +16,7 @@ it('the tables are in the schema that the URL names, which is created if necessa
   }
 });
 
-it('a schema behind a pooler is warned about', async () => {
+it('a schema in the URL causes a warning behind a connection pooler', async () => {
   const { place } = await removing(startPgBouncer((await removing(newPostgres())).place.url));
   const db = await openWith({ url: `${place.url}?schema=shop` }, []);
   expect(db.warnings).toEqual([expect.stringContaining('behind a pooler in transaction mode')]);

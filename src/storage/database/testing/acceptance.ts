@@ -27,7 +27,7 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
       await expect(db.selectFrom('notes').selectAll().execute()).rejects.toThrow('too large');
     });
 
-    it('refuses statements where they would misbehave', async () => {
+    it('rejects invalid SQL, multiple statements, raw BEGIN, replica writes and streaming', async () => {
       const db = await open();
       await expect(sql`SELECT nothing FROM notes`.execute(db)).rejects.toThrow(/nothing/);
       await expect(sql`SELECT 1; DELETE FROM notes`.execute(db)).rejects.toThrow('multiple commands');
@@ -179,7 +179,7 @@ function migrating(place: NewPlace): void {
   });
 }
 
-/** The part that takes seconds. */
+/** Tests the timeout of idle transactions. It is separate because it takes seconds. */
 export function idleAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   it(`${name}: a transaction that hangs is rolled back, and the others go on`, async () => {
     const db = await openNotes((await removing(newPlace())).place);

@@ -20,7 +20,8 @@ export const sqliteColumnsSql = `SELECT t.name AS "table", c.name, lower(c.type)
     AND t.name NOT IN (SELECT name FROM pragma_table_list WHERE type = 'shadow')`;
 
 /**
- * The table that marks a SQLite file as coming from a release without checksums, after checksums are added.
+ * A marker table that records that a SQLite file comes from a release that bound numbers as floats. Such a
+ * file is otherwise recognized by its lack of checksums, which the first start adds.
  */
 export const floatMarker = 'holdfast_float_parameters';
 

@@ -10,7 +10,7 @@ export function bindParameters(
 ): Statement {
   const bind = (value: unknown, index: number): unknown => {
     if (bindsFloats && Number.isSafeInteger(value)) return value;
-    // The platform's own tables hold error messages, which are worth storing even if they were cut badly.
+    // The platform's own tables hold error messages, which are stored even if cut inside a surrogate pair.
     const isExempt = typeof value === 'string' && !value.isWellFormed() && sql.includes('holdfast_');
     const problem = isExempt ? undefined : problemOf(value, system);
     if (problem === undefined) return system === 'sqlite' ? forSqlite(value) : forPostgres(value);

@@ -20,7 +20,8 @@ export function* secure({ disk, folder }: Place, { number, from, to }: LastWrite
     const written = yield* attempt<void>((done) => file.write(from, bytes, done));
     if (written.ok) return;
     if (written.failure.kind !== 'full') throw new StepFailure(written.failure);
-    // No space for a rewrite, as on a copy-on-write file system: only the first case is covered.
+    // There is no space for a rewrite, as on a copy-on-write file system. A sync covers a killed process, but
+    // not a failed write.
     yield* perform<void>((done) => file.sync(done));
   } finally {
     yield* attempt<void>((done) => file.close(done));

@@ -32,7 +32,7 @@ export class Subject {
   #damage: Damage[] = [];
   openings = 0;
   snapshots = 0;
-  #lives = 0;
+  #incarnations = 0;
   #labels = 0;
 
   constructor(options: SubjectOptions) {
@@ -47,12 +47,12 @@ export class Subject {
   append(bytesMax: number): boolean {
     const { journal, history } = this;
     if (journal === undefined) return false;
-    const life = this.#lives;
+    const life = this.#incarnations;
     const label = `${life}.${++this.#labels}`;
     const bytes = new TextEncoder().encode(label.padEnd(1 + this.#prng.below(bytesMax), ' '));
     const position = journal.position;
     const accepted = journal.append(bytes, () => {
-      if (life !== this.#lives) this.#fault('A record of an earlier life is reported durable.');
+      if (life !== this.#incarnations) this.#fault('A record of an earlier life is reported durable.');
       this.#fault(history.reportedDurable(position));
     });
     if (accepted) this.#expect(history.append(label) === position, `${label} has the position ${position}`);
@@ -83,7 +83,7 @@ export class Subject {
 
   #start(host: Host): void {
     const { simulation, segmentBytes, olderSnapshots, work, disk = (same: Disk) => same } = this.#options;
-    this.#lives++;
+    this.#incarnations++;
     this.journal = undefined;
     const shown: string[] = [];
     const decoder = new TextDecoder();

@@ -63,7 +63,7 @@ export class Consensus {
     const { election, outbox } = this.#options;
     if (this.#lead?.wake() === false) this.follow(this.#options.state.term, 'no majority has been heard');
     if (outbox.nowMs < election.atMs) return;
-    this.#stand(this.#isLeaderLost ? 'link-lost' : 'timeout');
+    this.#campaign(this.#isLeaderLost ? 'link-lost' : 'timeout');
   }
 
   /** Performs any work that the last event has made possible. */
@@ -119,7 +119,7 @@ export class Consensus {
    */
   hear(from: Member, message: Exclude<Message, { kind: 'recall' | 'recalled' }>): void {
     if (message.kind === 'request-vote') {
-      this.#hearRequest(from, message);
+      this.#onRequestVote(from, message);
       return;
     }
     const { state, outbox } = this.#options;
@@ -134,18 +134,18 @@ export class Consensus {
     }
     switch (message.kind) {
       case 'vote':
-        this.#hearVote(from, message.isPreVote, message.isGranted);
+        this.#onVote(from, message.isPreVote, message.isGranted);
         break;
       case 'append':
-        this.#hearAppend(from, message);
+        this.#onAppend(from, message);
         break;
       case 'heartbeat':
-        this.#hearLeader(from);
+        this.#onLeaderContact(from);
         this.#advance(message.commit);
         outbox.promise(from, { kind: 'heard', term: message.term, round: message.round });
         break;
       case 'timeout-now':
-        this.#stand('handover');
+        this.#campaign('handover');
         break;
       default:
         this.#lead?.hear(from, message);
@@ -157,7 +157,7 @@ export class Consensus {
     const { state, applied, outbox } = this.#options;
     if (term < state.term || this.#isSaving) return false;
     if (term > state.term) this.follow(term, 'another has a later term');
-    this.#hearLeader(from);
+    this.#onLeaderContact(from);
     if (head.base.index <= applied.index) return false;
     if (state.log.termAt(head.base.index) === head.base.term) {
       // The log already has all of it, and perhaps later entries that were acknowledged (Raft, 7).
@@ -194,7 +194,7 @@ export class Consensus {
     outbox.report({ type: 'stepped-down', term: state.term, why });
   }
 
-  #hearRequest(from: Member, request: RequestVote): void {
+  #onRequestVote(from: Member, request: RequestVote): void {
     const { state, election, outbox, floor } = this.#options;
     const { term, last, isPreVote, isHandover } = request;
     // A replica that hears from a leader does not help to depose it (thesis, 4.2.3).
@@ -215,15 +215,15 @@ export class Consensus {
     outbox.promise(from, { kind: 'vote', term: state.term, isPreVote, isGranted });
   }
 
-  #hearVote(from: Member, isPreVote: boolean, isGranted: boolean): void {
+  #onVote(from: Member, isPreVote: boolean, isGranted: boolean): void {
     if (this.#role !== 'candidate' || !isGranted || isPreVote !== this.#isPreVote) return;
     this.#options.election.count(from.id);
     this.#countVotes(false);
   }
 
-  #hearAppend(from: Member, append: Append): void {
+  #onAppend(from: Member, append: Append): void {
     const { state, applied, outbox } = this.#options;
-    this.#hearLeader(from);
+    this.#onLeaderContact(from);
     if (this.#isSaving) return;
     const taken = takeAppend(state, applied.index, append);
     const { term } = append;
@@ -237,7 +237,7 @@ export class Consensus {
     outbox.promise(from, { kind: 'appended', term, match: taken.match });
   }
 
-  #hearLeader(from: Member): void {
+  #onLeaderContact(from: Member): void {
     const { state, election, outbox } = this.#options;
     if (this.#role !== 'follower') this.follow(state.term, 'another leads');
     if (this.#leader?.id !== from.id) outbox.report({ type: 'leader', term: state.term, id: from.id });
@@ -254,7 +254,7 @@ export class Consensus {
     applied.advance(state.log, Math.min(commit, this.#verified), () => {});
   }
 
-  #stand(cause: ElectionCause): void {
+  #campaign(cause: ElectionCause): void {
     const { state, election, outbox, floor } = this.#options;
     election.postpone(outbox.nowMs);
     const isAble = state.membership.isVoter(state.id) && election.isUpToDate(state.log.last, floor());

@@ -15,21 +15,21 @@ export class LeadershipTransfer {
   #to: Seat | undefined;
   #isRequested = false;
   #endsAtMs = Number.POSITIVE_INFINITY;
-  #lookAtMs: number;
+  #checkAtMs: number;
   #held: Proposal[] = [];
   #heldBytes = 0;
   /** Replicas that did not complete a transfer. Others are tried before them. */
-  readonly #reluctant = new Set<number>();
+  readonly #failedTargets = new Set<number>();
 
   constructor(leadership: Leadership, outbox: Outbox) {
     this.#leadership = leadership;
     this.#outbox = outbox;
     this.#term = leadership.term;
-    this.#lookAtMs = outbox.nowMs + limits.preferenceEveryMs;
+    this.#checkAtMs = outbox.nowMs + limits.preferenceEveryMs;
   }
 
   get wakeAtMs(): number {
-    return Math.min(this.#lookAtMs, this.#endsAtMs);
+    return Math.min(this.#checkAtMs, this.#endsAtMs);
   }
 
   get isInProgress(): boolean {
@@ -54,12 +54,12 @@ export class LeadershipTransfer {
   wake(isDiskFull: boolean): void {
     const { nowMs } = this.#outbox;
     if (nowMs >= this.#endsAtMs) this.#giveUp();
-    if (nowMs < this.#lookAtMs) return;
-    this.#lookAtMs = nowMs + limits.preferenceEveryMs;
+    if (nowMs < this.#checkAtMs) return;
+    this.#checkAtMs = nowMs + limits.preferenceEveryMs;
     const able = this.#leadership.successors(nowMs - limits.steadyMs, isDiskFull);
-    const to = able.find(({ id }) => !this.#reluctant.has(id));
+    const to = able.find(({ id }) => !this.#failedTargets.has(id));
     if (to !== undefined) this.begin(to);
-    else this.#reluctant.clear();
+    else this.#failedTargets.clear();
   }
 
   begin(to: Seat): void {
@@ -78,10 +78,10 @@ export class LeadershipTransfer {
   }
 
   #giveUp(): void {
-    if (this.#to !== undefined) this.#reluctant.add(this.#to.id);
+    if (this.#to !== undefined) this.#failedTargets.add(this.#to.id);
     this.#to = undefined;
     this.#endsAtMs = Number.POSITIVE_INFINITY;
-    this.#lookAtMs = this.#outbox.nowMs + limits.handoverRetryMs;
+    this.#checkAtMs = this.#outbox.nowMs + limits.handoverRetryMs;
     const held = this.#held;
     this.#held = [];
     this.#heldBytes = 0;

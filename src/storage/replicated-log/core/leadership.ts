@@ -46,7 +46,7 @@ export class Leadership {
     this.term = state.term;
     state.add(emptyEntry(this.term));
     this.#first = state.log.lastIndex;
-    this.#seat();
+    this.#trackMembers();
   }
 
   get first(): number {
@@ -90,7 +90,7 @@ export class Leadership {
 
   changeSeats(seats: readonly Seat[]): void {
     this.#options.state.add(membersEntry(this.term, seats));
-    this.#seat();
+    this.#trackMembers();
   }
 
   /** Writes the proposed entries, and replicates them in parallel with the local write (thesis, 10.2.1). */
@@ -150,7 +150,7 @@ export class Leadership {
     for (const { address } of this.#others()) this.#options.outbox.send(address, message);
   }
 
-  /** Reads wait for the next heartbeat, all of a turn for the same (thesis, 6.4). */
+  /** A read waits for the next heartbeat round, which all reads of one turn share (thesis, 6.4). */
   read(requester: RequestToken): void {
     this.#isRoundDue = true;
     this.#reads.push({ requester, round: this.#round + 1 });
@@ -163,7 +163,7 @@ export class Leadership {
     const round = membership.reachedByMajority((voter) =>
       voter.id === id ? this.#round : (this.progressOf(voter.id)?.round ?? 0),
     );
-    // Rounds only grow. What is committed has taken effect here, so there is nothing more to wait for.
+    // Reads are in round order. Committed entries are already applied, so confirmed reads need not wait.
     const first = this.#reads.findIndex((read) => read.round > round);
     return this.#reads.splice(0, first < 0 ? this.#reads.length : first).map(({ requester }) => requester);
   }
@@ -204,7 +204,7 @@ export class Leadership {
   }
 
   /** Tracks the progress of exactly the current members. */
-  #seat(): void {
+  #trackMembers(): void {
     const { state, outbox } = this.#options;
     const others = this.#others();
     for (const id of [...this.#progress.keys()]) {

@@ -119,8 +119,8 @@ export class Log {
   }
 
   /**
-   * The last index at or before `index` whose term is at most `term`: further on the other log cannot agree
-   * with this one. Saves a message for each entry, and for most terms, of those that differ (Raft, 5.3).
+   * Returns the last position at or before `index` whose term is at most `term`. The other log cannot match
+   * beyond it, so the leader skips conflicting entries instead of probing each one (Raft, 5.3).
    */
   lastUpTo(term: number, index: number): Position {
     let at = Math.min(index, this.lastIndex);

@@ -56,14 +56,14 @@ export class Membership {
     return numbers[Math.floor(numbers.length / 2)] ?? 0;
   }
 
-  /** The seats at an index of the log. */
+  /** Returns the membership at an index of the log. */
   seatsAt(index: number): readonly Seat[] {
     const found = this.#history.findLast((each) => each.index <= index);
     return must(found, 'the seats at the base of the log').seats;
   }
 
   change(index: number, seats: readonly Seat[]): void {
-    this.#history.push({ index, seats: this.#whereTheyAre(seats) });
+    this.#history.push({ index, seats: this.#withCurrentAddresses(seats) });
   }
 
   /** Forgets the configurations from `index` on, because the log is truncated there. */
@@ -78,10 +78,10 @@ export class Membership {
   }
 
   reset(index: number, seats: readonly Seat[]): void {
-    this.#history = [{ index, seats: this.#whereTheyAre(seats) }];
+    this.#history = [{ index, seats: this.#withCurrentAddresses(seats) }];
   }
 
-  #whereTheyAre(seats: readonly Seat[]): readonly Seat[] {
+  #withCurrentAddresses(seats: readonly Seat[]): readonly Seat[] {
     return seats.map((seat) => ({ ...seat, address: this.#addresses.get(seat.id) ?? seat.address }));
   }
 

@@ -30,7 +30,7 @@ describe('an outgoing message', () => {
     expect(sent()).toEqual([]);
   });
 
-  it("a message carries the sender's id and its count of durable promises", () => {
+  it("a message carries the sender's id and its count of durable votes and appends", () => {
     const { outbox, state, sent } = fresh();
     state.vote({ term: 1, vote: 1 });
     outbox.send('r1', message);
@@ -42,7 +42,7 @@ describe('an outgoing message', () => {
     ]);
   });
 
-  it('a message is held until the state is durable when it is a promise', () => {
+  it('a message sent with promise() is held until the state is durable', () => {
     const { outbox, state, sent } = fresh();
     state.vote({ term: 1, vote: 1 });
     outbox.promise(r1, message);

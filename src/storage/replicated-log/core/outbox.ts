@@ -5,7 +5,7 @@ import type { Member } from './entry.ts';
 import type { Effect, Report } from './events.ts';
 import type { PersistentState } from './persistent-state.ts';
 
-/** The result of a step: its effects in order, and the time at which it happens. */
+/** Collects the effects of one step in order, and holds the time of that step. */
 export class Outbox {
   nowMs = 0;
   /** The addresses of the connected peers. */
@@ -13,7 +13,7 @@ export class Outbox {
   #effects: Effect[] = [];
   #state: PersistentState | undefined;
 
-  /** Sets the state that supplies the mark for messages and the durability for promises. */
+  /** Sets the persistent state, which supplies each message's mark and says when a promise is durable. */
   belongTo(state: PersistentState): void {
     this.#state = state;
   }

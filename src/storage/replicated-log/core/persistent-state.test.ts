@@ -97,7 +97,7 @@ describe('PersistentState', () => {
     expect([told.slice(2), state.mark, state.isAllDurable]).toEqual([['entry'], 2, true]);
   });
 
-  it('counts only votes and entries as promises', () => {
+  it('counts only vote and entry records in its promise count', () => {
     const { state, records } = fresh();
     state.begin();
     state.begin();

@@ -158,7 +158,7 @@ export class Recovery {
 
   #isEnough(nowMs: number): boolean {
     if (nowMs < this.#enoughAtMs) return false;
-    // Had a majority ever held anything, it would not be blank now.
+    // With an empty disk, a majority must have responded, since only an empty majority shows a new group.
     const { membership, id } = this.#state;
     return (
       this.#condition !== 'blank' ||

@@ -40,7 +40,7 @@ export class Replica implements Core<Event, Effect> {
   #recovery: Recovery | undefined;
   #isStranger = false;
   #marksAtMs = Number.POSITIVE_INFINITY;
-  #shown: Shown = { role: 'follower', term: 0, leader: undefined, isLeading: false, seatsAt: 0 };
+  #reported: Shown = { role: 'follower', term: 0, leader: undefined, isLeading: false, seatsAt: 0 };
 
   constructor(options: ReplicaOptions) {
     const { id, seats, machine, buffers } = options;
@@ -97,8 +97,8 @@ export class Replica implements Core<Event, Effect> {
     // A new proposal or read has not been written or sent yet, so it cannot have enabled any progress.
     if (event.type === 'propose' || event.type === 'read') return this.#outbox.effects;
     this.#consensus.settle();
-    this.#noteMarks();
-    this.#showStatus();
+    this.#persistMarks();
+    this.#reportStatus();
     return this.#outbox.effects;
   }
 
@@ -118,7 +118,7 @@ export class Replica implements Core<Event, Effect> {
         this.#outbox.linked.add(event.address);
         consensus.lead?.linkUp(event.address);
         this.#recovery?.requestAgain();
-        this.#recollect();
+        this.#recover();
         break;
       case 'link-down':
         this.#outbox.linked.delete(event.address);
@@ -132,7 +132,7 @@ export class Replica implements Core<Event, Effect> {
         break;
       case 'durable':
         this.state.durable(event.records);
-        this.#trustAgain();
+        this.#endRecovery();
         break;
       case 'disk':
         consensus.diskRefuses(event.refusing);
@@ -157,10 +157,10 @@ export class Replica implements Core<Event, Effect> {
         break;
       case 'doubt-noted':
         this.#recovery?.noted();
-        this.#recollect();
+        this.#recover();
         break;
       case 'shortened':
-        this.#shorten(event.index);
+        this.#compact(event.index);
         break;
     }
   }
@@ -169,7 +169,7 @@ export class Replica implements Core<Event, Effect> {
     this.#recovery = new Recovery(this.state, condition, this.#options.recallPatienceMs);
     this.#recovery.start(this.#outbox.nowMs);
     if (condition === 'doubted') this.#outbox.report({ type: 'doubt', why: 'damaged' });
-    this.#recollect();
+    this.#recover();
   }
 
   #wake(): void {
@@ -178,12 +178,12 @@ export class Replica implements Core<Event, Effect> {
       // On a full disk, records of marks would only pile up.
       if (this.state.marks.isChanged && !this.#consensus.isRefused) this.state.writeMarks();
     }
-    if (this.#recovery?.isInProgress === true) this.#recollect();
+    if (this.#recovery?.isInProgress === true) this.#recover();
     else this.#consensus.wake();
   }
 
   /** Queries the peers that have not responded, and rejoins once enough of them have. */
-  #recollect(): void {
+  #recover(): void {
     const recovery = this.#recovery;
     const outbox = this.#outbox;
     if (recovery?.isInProgress !== true) return;
@@ -200,11 +200,11 @@ export class Replica implements Core<Event, Effect> {
     outbox.report({ type: 'recollected', tookMs: outbox.nowMs - recovery.sinceMs });
     this.state.begin();
     this.#election.postpone(outbox.nowMs);
-    this.state.whenDurable(() => this.#trustAgain());
+    this.state.whenDurable(() => this.#endRecovery());
   }
 
   /** Ends recovery once the disk again has everything that it may have lost. */
-  #trustAgain(): void {
+  #endRecovery(): void {
     if (this.state.isAllDurable && this.#recovery?.catchUp() === true) {
       this.#outbox.push({ type: 'clear-doubt' });
     }
@@ -221,20 +221,20 @@ export class Replica implements Core<Event, Effect> {
     }
     const { sender, message } = decoded;
     if (message.kind === 'recall') {
-      this.#sendRecollection(from, sender.id);
+      this.#sendRecoveryResponse(from, sender.id);
       return;
     }
     this.state.marks.hear(sender.id, sender.mark);
     if (message.kind === 'recalled') {
       this.#recovery?.answered(from, message);
-      this.#recollect();
+      this.#recover();
     } else if (this.#recovery?.isInProgress === false) {
       // Also accepts a sender that is not a member yet: the entry that adds it may be in this very message.
       this.#consensus.hear({ id: sender.id, address: from }, message);
     }
   }
 
-  #sendRecollection(to: string, id: number): void {
+  #sendRecoveryResponse(to: string, id: number): void {
     const { term, log, isBlank, membership, marks } = this.state;
     const { last } = log;
     const mark = marks.of(id);
@@ -247,26 +247,26 @@ export class Replica implements Core<Event, Effect> {
   }
 
   /** Entries covered by a snapshot are kept in memory only for followers that lag slightly. */
-  #shorten(index: number): void {
+  #compact(index: number): void {
     const { log, membership } = this.state;
     const { trailingEntriesMax, trailingBytesMax } = this.#options.buffers;
     log.dropUntil(Math.min(index, log.beyond(trailingEntriesMax, trailingBytesMax)));
     membership.dropUntil(log.base.index);
   }
 
-  #noteMarks(): void {
+  #persistMarks(): void {
     if (this.#marksAtMs !== Number.POSITIVE_INFINITY || !this.state.marks.isChanged) return;
     this.#marksAtMs = this.#outbox.nowMs + limits.marksDelayMs;
   }
 
   /** Called after every step. Reports the status only if it has changed. */
-  #showStatus(): void {
+  #reportStatus(): void {
     const { membership, term } = this.state;
-    const shown = this.#shown;
+    const shown = this.#reported;
     const { role, leader, isLeading } = this;
     const isSame = shown.role === role && shown.leader === leader?.id && shown.isLeading === isLeading;
     if (isSame && shown.term === term && shown.seatsAt === membership.index) return;
-    this.#shown = { role, term, leader: leader?.id, isLeading, seatsAt: membership.index };
+    this.#reported = { role, term, leader: leader?.id, isLeading, seatsAt: membership.index };
     this.#outbox.push({ type: 'status' });
   }
 }

@@ -67,7 +67,7 @@ class Opening {
   readonly #buffers: LogBuffers;
   readonly #marker: RecoveryMarker | undefined;
   #replaying: Replaying;
-  #isDoubted = false;
+  #needsRecovery = false;
   #log: ReplicatedLog | undefined;
 
   constructor(options: ReplicatedLogOptions, done: (opened: OpenedLog) => void) {
@@ -85,7 +85,7 @@ class Opening {
       return;
     }
     this.#marker.read((isThere, failure) => {
-      this.#isDoubted = isThere;
+      this.#needsRecovery = isThere;
       if (failure === undefined) this.#open('stop');
       else this.#fail(`The folder ${this.#options.folder} cannot be read: ${failure} See to the disk.`);
     });
@@ -122,9 +122,9 @@ class Opening {
     }
     const { kind, message } = outcome.failure;
     if (kind !== 'damaged') this.#fail(message);
-    else if (onDamage === 'truncate') this.#setAside();
+    else if (onDamage === 'truncate') this.#moveJournalAside();
     else {
-      this.#isDoubted = true;
+      this.#needsRecovery = true;
       this.#marker?.write((failure) => {
         if (failure === undefined) this.#open('truncate');
         else this.#fail(`${message} That cannot be written down: ${failure} See to the disk.`);
@@ -133,7 +133,7 @@ class Opening {
   }
 
   /** Moves aside a journal whose beginning is unreadable. The peers have all of its data. */
-  #setAside(): void {
+  #moveJournalAside(): void {
     const { host, folder } = this.#options;
     const aside = `${this.#journalFolder}.damaged-${Math.floor(host.clock.wallMs())}`;
     host.disk.rename(this.#journalFolder, aside, (renamed) => {
@@ -168,7 +168,7 @@ class Opening {
   }
 
   #conditionOf({ state }: Replica): DiskCondition {
-    if (this.#isDoubted) return 'doubted';
+    if (this.#needsRecovery) return 'doubted';
     return state.isBlank ? 'blank' : 'whole';
   }
 

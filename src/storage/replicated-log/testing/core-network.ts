@@ -54,15 +54,15 @@ export class CoreNetwork {
   readonly buffers: LogBuffers;
   readonly #options: CoreNetworkOptions;
   readonly #disks = new Map<string, CoreDisk>();
-  readonly #lives = new Map<string, Incarnation>();
+  readonly #incarnations = new Map<string, Incarnation>();
   /** Pending disk operations of each replica, other than appends. */
-  readonly #wishes = new Map<string, ('save-snapshot' | 'note-doubt')[]>();
+  readonly #pendingDiskWork = new Map<string, ('save-snapshot' | 'note-doubt')[]>();
   readonly #links = new Set<string>();
-  readonly #founders: number;
+  readonly #initialSize: number;
 
   constructor(addresses: readonly string[], options: CoreNetworkOptions = {}) {
     this.addresses = [...addresses];
-    this.#founders = addresses.length;
+    this.#initialSize = addresses.length;
     this.#options = options;
     this.buffers = { ...limits, ...options.buffers };
     for (const address of addresses) {
@@ -86,15 +86,15 @@ export class CoreNetwork {
   }
 
   replica(address: string): Replica {
-    return must(this.#lives.get(address), `${address}, up`).replica;
+    return must(this.#incarnations.get(address), `${address}, up`).replica;
   }
 
   texts(address: string): readonly string[] {
-    return must(this.#lives.get(address), `${address}, up`).list.texts;
+    return must(this.#incarnations.get(address), `${address}, up`).list.texts;
   }
 
   isUp(address: string): boolean {
-    return this.#lives.has(address);
+    return this.#incarnations.has(address);
   }
 
   disk(address: string): CoreDisk {
@@ -110,7 +110,7 @@ export class CoreNetwork {
   start(address: string): void {
     const { recallPatienceMs = limits.recallPatienceMs } = this.#options;
     if (!this.addresses.includes(address)) this.addresses.push(address);
-    const members = this.addresses.slice(0, Math.max(this.#founders, this.idOf(address)));
+    const members = this.addresses.slice(0, Math.max(this.#initialSize, this.idOf(address)));
     const list = new ListMachine();
     const replica = new Replica({
       id: this.idOf(address),
@@ -122,7 +122,7 @@ export class CoreNetwork {
     });
     const condition = this.disk(address).replay(replica);
     const step = drive(replica, (effect) => this.#run(address, effect));
-    this.#lives.set(address, { replica, list, step });
+    this.#incarnations.set(address, { replica, list, step });
     this.do(address, { type: 'start', condition });
     for (const other of this.addresses)
       if (other !== address && this.isUp(other)) this.link(address, other);
@@ -131,8 +131,8 @@ export class CoreNetwork {
   /** Cuts a replica's power. */
   crash(address: string): void {
     for (const other of this.addresses) if (other !== address) this.cut(address, other);
-    this.#lives.delete(address);
-    this.#wishes.delete(address);
+    this.#incarnations.delete(address);
+    this.#pendingDiskWork.delete(address);
     this.disk(address).powerCut();
   }
 
@@ -141,7 +141,7 @@ export class CoreNetwork {
   }
 
   do(address: string, event: WithoutTime<Event>): void {
-    this.#lives.get(address)?.step({ ...event, nowMs: this.nowMs } as Event);
+    this.#incarnations.get(address)?.step({ ...event, nowMs: this.nowMs } as Event);
   }
 
   link(one: string, two: string): void {
@@ -168,7 +168,7 @@ export class CoreNetwork {
     const records = disk.undurable;
     disk.durable += records;
     if (records > 0) this.do(address, { type: 'durable', records });
-    for (const wish of this.#wishes.get(address)?.splice(0) ?? []) {
+    for (const wish of this.#pendingDiskWork.get(address)?.splice(0) ?? []) {
       if (wish === 'note-doubt') {
         disk.isDoubted = true;
         this.do(address, { type: 'doubt-noted' });
@@ -216,7 +216,7 @@ export class CoreNetwork {
   /** Syncs the disks and delivers all messages until the network is idle. */
   settle(delivered: (parcel: Parcel) => void = () => {}): void {
     for (let round = 0; round < 10_000; round++) {
-      for (const address of this.#lives.keys()) this.sync(address);
+      for (const address of this.#incarnations.keys()) this.sync(address);
       const parcel = this.parcels.shift();
       if (parcel === undefined) return;
       delivered(parcel);
@@ -236,13 +236,13 @@ export class CoreNetwork {
     const untilMs = this.nowMs + ms;
     for (let turn = 0; turn < 100_000; turn++) {
       this.settle();
-      const wakeAtMs = Math.min(...[...this.#lives.values()].map(({ replica }) => replica.wakeAtMs));
+      const wakeAtMs = Math.min(...[...this.#incarnations.values()].map(({ replica }) => replica.wakeAtMs));
       if (wakeAtMs > untilMs) {
         this.nowMs = untilMs;
         return;
       }
       this.nowMs = Math.max(this.nowMs, wakeAtMs);
-      for (const [address, { replica }] of this.#lives) {
+      for (const [address, { replica }] of this.#incarnations) {
         if (replica.wakeAtMs <= this.nowMs) this.do(address, { type: 'wake' });
       }
     }
@@ -265,7 +265,7 @@ export class CoreNetwork {
   elect(address: string, delivered: (parcel: Parcel) => void = () => {}): void {
     this.stand(address);
     for (let votes = 0; votes < 1_000; votes++) {
-      for (const each of this.#lives.keys()) this.sync(each);
+      for (const each of this.#incarnations.keys()) this.sync(each);
       const at = this.parcels.findIndex((parcel) => /vote$/.test(messageIn(parcel)?.kind ?? ''));
       if (at < 0) return;
       for (const parcel of this.parcels.splice(at, 1)) {
@@ -316,7 +316,7 @@ export class CoreNetwork {
         break;
       case 'save-snapshot':
       case 'note-doubt':
-        this.#wishes.set(at, [...(this.#wishes.get(at) ?? []), effect.type]);
+        this.#pendingDiskWork.set(at, [...(this.#pendingDiskWork.get(at) ?? []), effect.type]);
         break;
       case 'clear-doubt':
         this.disk(at).isDoubted = false;

@@ -9,7 +9,7 @@ export class Story {
   readonly network: CoreNetwork;
   readonly #lines: string[];
   /** Number of responses printed so far. */
-  #told = 0;
+  #printed = 0;
 
   /** `lines` is the text of earlier stories. */
   constructor(network: CoreNetwork, title: string, lines = [title, '='.repeat(title.length)]) {
@@ -120,10 +120,10 @@ export class Story {
   /** Prints the responses that clients have received since the last call. */
   answers(): void {
     const answers = [...this.network.answers];
-    for (const [requester, answer] of answers.slice(this.#told)) {
+    for (const [requester, answer] of answers.slice(this.#printed)) {
       this.tell(`client: ${requester}: ${shownAnswer(answer)}`);
     }
-    this.#told = answers.length;
+    this.#printed = answers.length;
   }
 
   #lineOf(parcel: Parcel): string {
