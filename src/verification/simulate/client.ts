@@ -27,7 +27,7 @@ export function connectClient(
   const calls = createCalls({ host, discovery: registry.discovery });
   const send: Calls['request'] = (service, options) =>
     calls.request(service, { timeoutMs: limits.clientTimeoutMs, ...options });
-  // An internal operation, and a call that names its user, have the key.
+  // A call with the cluster key, which is internal or names its user, bypasses the gateway.
   const isRouted = (service: string, headers: object | undefined): boolean =>
     routed.includes(service) && !(keyHeader in (headers ?? {}));
   const sendTyped =

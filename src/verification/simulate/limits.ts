@@ -5,7 +5,7 @@ export const limits = {
   instancesMax: 8,
   /** Faults are injected for this long after the workload has started. */
   faultsMs: 15_000,
-  /** Points at which a kind of fault may strike before its rate begins to fall. */
+  /** The number of injection points after which the rate of a kind of fault begins to fall. */
   pointsAtFullRate: 10,
   /** The invariant is first checked when nothing was written for longer than a lease or a backoff. */
   quietMs: 6_000,

@@ -9,9 +9,9 @@ export interface Message {
   readonly label: string;
   readonly text: string;
   readonly detail: string;
-  /** It goes on while the services are idle, so it is neither shown nor a point for faults. */
+  /** Background traffic continues while the services are idle, so it is not shown and gets no faults. */
   readonly isBackground: boolean;
-  /** It is the rest of the previous message in its direction. */
+  /** Whether these bytes continue the previous message in the same direction. */
   readonly isContinued?: boolean;
 }
 

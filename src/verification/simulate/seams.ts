@@ -8,7 +8,7 @@ import { recordFetch } from './outcomes.ts';
 import { runOf } from './run.ts';
 import { durationOf } from './world.ts';
 
-/** The few places where a run needs more than virtual Node can see. */
+/** Patches the few parts of the platform for which virtualizing Node is not enough. */
 export function patchPlatform(patches: Patches): void {
   patches.replace(engines, 'open', (process, open) => (place, options) => {
     return runOf(process)?.databases.open(process, open, place, options) ?? open(place, options);

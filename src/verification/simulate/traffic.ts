@@ -3,7 +3,7 @@ import { limits } from './limits.ts';
 import { Conversation, type Message } from './messages.ts';
 import { durationOf, type StoryEvent, type World } from './world.ts';
 
-/** Their traffic is neither shown nor disturbed. */
+/** The traffic of these processes is not shown and gets no faults. */
 export const infrastructure = { registry: 'registry', postgres: 'postgres' } as const;
 
 /** Decides what happens to each message between two processes, and puts it into the story. */

@@ -73,7 +73,7 @@ export class MachineClock {
 /** A process's view of the clock. Its timers end with the process. */
 export class SimulatedClock implements Clock {
   readonly #timeline: Timeline;
-  readonly #life: Lifetime;
+  readonly #lifetime: Lifetime;
   readonly #machine: MachineClock;
   readonly #faults: Faults;
   readonly #host: string;
@@ -88,7 +88,7 @@ export class SimulatedClock implements Clock {
     readonly recorder: Recorder;
   }) {
     this.#timeline = options.timeline;
-    this.#life = options.life;
+    this.#lifetime = options.life;
     this.#machine = options.machine;
     this.#faults = options.faults;
     this.#host = options.host;
@@ -117,7 +117,7 @@ export class SimulatedClock implements Clock {
 
   #arm(timer: SimulatedTimer, dueMs: number, fire: () => void): void {
     const delayUs = Math.max(timerUsMin, this.#machine.untilUs(dueMs));
-    timer.event = this.#timeline.at(this.#life, delayUs, () => {
+    timer.event = this.#timeline.at(this.#lifetime, delayUs, () => {
       // The clock may have been slowed since.
       if (this.#machine.untilUs(dueMs) > timerUsMin) {
         this.#arm(timer, dueMs, fire);

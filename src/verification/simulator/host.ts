@@ -44,7 +44,7 @@ export class SimulatedHost implements Host, Node {
   #system = new Lifetime();
   #process: Process;
   #program: Program | undefined;
-  #lives = 0;
+  #incarnations = 0;
 
   constructor(world: World, name: string, index: number, clockProfile: ClockProfile) {
     this.#world = world;
@@ -244,11 +244,11 @@ export class SimulatedHost implements Host, Node {
   }
 
   #newProcess(): Process {
-    this.#lives++;
+    this.#incarnations++;
     return new Process({
       world: this.#world,
       host: this.name,
-      randomSeed: seedFor(this.#world.seed, `life ${this.#lives} of ${this.name}`),
+      randomSeed: seedFor(this.#world.seed, `life ${this.#incarnations} of ${this.name}`),
       machineClock: this.#machineClock,
       stack: this.stack,
       medium: this.#medium,

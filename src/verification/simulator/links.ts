@@ -47,7 +47,7 @@ export class Links {
     return partition;
   }
 
-  /** Mends and unclogs every link. */
+  /** Ends all partitions and clogs. */
   heal(): void {
     for (const partition of [...this.#partitions]) partition.mend();
     for (const row of this.#links) {

@@ -73,14 +73,14 @@ export class Packets {
     const nowUs = this.#timeline.nowUs;
     let arrivalUs = Math.max(nowUs, link.cloggedUntilUs) + this.#latencyUs() + extraUs;
     if (this.#happens(profile.reorderChance)) {
-      arrivalUs += this.#strayUs();
+      arrivalUs += this.#extraDelayUs();
     } else {
       arrivalUs = Math.max(arrivalUs, link.lastArrivalUs);
       link.lastArrivalUs = arrivalUs;
     }
     this.#arriveAfter(arrivalUs - nowUs, to, what, arrive);
     if (this.#happens(profile.duplicateChance)) {
-      this.#arriveAfter(arrivalUs - nowUs + this.#strayUs(), to, what, arrive);
+      this.#arriveAfter(arrivalUs - nowUs + this.#extraDelayUs(), to, what, arrive);
     }
   }
 
@@ -105,7 +105,7 @@ export class Packets {
     return 1 + Math.round((latencyMsMin + (latencyMsMax - latencyMsMin) * this.#prng.fraction()) * 1000);
   }
 
-  #strayUs(): number {
+  #extraDelayUs(): number {
     return this.#prng.below(this.#profile.strayMsMax * 1000 + 1);
   }
 

@@ -32,7 +32,7 @@ export class Simulation {
   /** Randomness for the scenario's own choices, such as what clients do and when. */
   readonly prng: Prng;
   readonly #timeline = new Timeline();
-  readonly #life = new Lifetime();
+  readonly #lifetime = new Lifetime();
   readonly #trace: Trace;
   readonly #links = new Links();
   readonly #packets: Packets;
@@ -57,7 +57,7 @@ export class Simulation {
     };
     this.#packets = new Packets({
       timeline: this.#timeline,
-      world: this.#life,
+      world: this.#lifetime,
       prng: new Prng(seedFor(seed, 'packets')),
       links: this.#links,
       recorder,
@@ -67,7 +67,7 @@ export class Simulation {
     this.#world = {
       seed,
       timeline: this.#timeline,
-      life: this.#life,
+      life: this.#lifetime,
       recorder,
       internet: {
         timeline: this.#timeline,
@@ -129,7 +129,7 @@ export class Simulation {
 
   /** Schedules an action of the scenario, such as a client's next request or a fault. */
   after(delayMs: number, run: () => void): Timer {
-    return this.#timeline.at(this.#life, Math.max(0, Math.ceil(delayMs * 1000)), run);
+    return this.#timeline.at(this.#lifetime, Math.max(0, Math.ceil(delayMs * 1000)), run);
   }
 
   /** Writes a line into the trace. */

@@ -24,7 +24,7 @@ export const escapes: Readonly<Record<string, readonly [string, string]>> = {
   WORKER: ['started a thread', 'do the work in this thread'],
 };
 
-/** Code did something that cannot be simulated. That is no finding about the services. */
+/** Code did something that cannot be simulated. This does not indicate a bug in the services. */
 export class LeftSimulation extends HoldfastError {
   constructor(what: string, instead: string) {
     const place = callerPlace();

@@ -1,7 +1,7 @@
 import { Modules } from './modules.ts';
 import { Universe } from './universe.ts';
 
-/** Evaluates a module in a process of its own, so that what it starts at its top level ends with that. */
+/** Evaluates a module in a separate simulated process, whose end stops whatever the module has started. */
 export async function readExports(url: string): Promise<Readonly<Record<string, unknown>>> {
   const universe = new Universe(0, () => ({ arrivalMs: 0 }));
   const process = universe.spawn({ name: 'module', env: { ...globalThis.process.env } });

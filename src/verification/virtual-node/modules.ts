@@ -57,7 +57,7 @@ class ModuleCache {
 
   async loadShared(url: string, attributes: Record<string, string> = {}): Promise<void> {
     if (this.#shared.has(url)) return;
-    // What it starts at its top level does not belong to the process that happens to import it first.
+    // Import outside any process, so that the module's top-level work does not belong to its first importer.
     const loading = runIn(undefined, () => import(url, { with: attributes }));
     currentProcess()?.universe.scheduler.hold(loading.catch(() => {}));
     this.#shared.set(url, withOwnDispatcher(await loading));
@@ -162,7 +162,7 @@ export class Modules {
     return instance;
   }
 
-  /** Takes in the names that are only known once a module is loaded. */
+  /** Binds the imports and the `export *` names, which are known only once their module is loaded. */
   #update({ compiled, namespace, bind }: Instance): void {
     bind();
     for (const { url } of compiled.requests.filter(({ exportsAll }) => exportsAll)) {

@@ -5,9 +5,9 @@ import type { Scheduler } from './scheduler.ts';
 
 /** What happens to the bytes that one side of a connection has written in one event. */
 export type Fate =
-  /** They arrive then, or after earlier bytes. */
+  /** The bytes arrive at this time, but never before earlier bytes. */
   | { readonly arrivalMs: number }
-  /** The connection breaks: both sides see a reset then, and nothing before. */
+  /** The connection breaks: the bytes are lost, and both sides see a reset at this time. */
   | { readonly resetMs: number };
 
 /** Decides on latency and faults. It is called for bytes, and with none for a handshake or a close. */

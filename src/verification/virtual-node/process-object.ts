@@ -58,7 +58,7 @@ export function patchProcess(patches: Patches): void {
     patches.replace(console, name, outside);
   patches.replace(process, 'emitWarning', outside);
   for (const stream of [process.stdout, process.stderr]) patches.replace(stream, 'write', outside);
-  // They would measure the real process, and keep the simulated one in memory.
+  // These observers would measure the real process, and keep the simulated one in memory.
   patches.replace(perfHooks.PerformanceObserver.prototype, 'observe', () => () => {});
   patches.replace(perfHooks, 'monitorEventLoopDelay', () => () => {
     return Object.assign(perfHooks.createHistogram({ highest: 2, figures: 1 }), {
@@ -69,7 +69,7 @@ export function patchProcess(patches: Patches): void {
   refuseAccess(patches);
 }
 
-/** An async hook reports these too, but cannot keep them from happening. */
+/** Blocks calls that would leave the simulation. An async hook detects them too, but cannot prevent them. */
 function refuseAccess(patches: Patches): void {
   const queries = Object.getOwnPropertyNames(dns.Resolver.prototype).filter((name) =>
     name.startsWith('re'),

@@ -49,7 +49,7 @@ export class VirtualProcess implements Thread {
   readonly env: Environment;
   readonly onCrash = new Set<() => void>();
   isAlive = true;
-  /** Events wait until then. */
+  /** The process gets no events until this time. */
   pausedUntilMs = 0;
   /** How far the wall clock is wrong. */
   clockErrorMs = 0;

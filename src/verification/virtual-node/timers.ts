@@ -23,7 +23,7 @@ interface NodeImmediate extends NodeJS.Immediate {
   _argv: unknown[] | undefined;
 }
 
-/** The real timer stays scheduled, for this long, so that `clearTimeout` and `unref` work as ever. */
+/** The real timer stays scheduled with this delay, so that `clearTimeout` and `unref` work as usual. */
 const neverMs = 2 ** 31 - 1;
 
 const sample = setTimeout(() => {}, neverMs);
@@ -56,7 +56,7 @@ export function adoptTimeout(resource: object, thread: Thread): void {
   const timeout = resource as NodeTimeout;
   const { process } = thread;
   const { name } = timeout._onTimeout;
-  // It expires the Date header that node:http caches for the whole program.
+  // This timer expires the Date header that node:http caches for the whole program.
   if (name === 'resetCache') return;
   const delayMs = timeout._idleTimeout;
   timeout._idleTimeout = neverMs;

@@ -14,7 +14,7 @@ export type Settled =
   /** The operations depend on each other in a cycle. */
   | { readonly type: 'cyclic' };
 
-/** A read that can have seen no delete, nor the initial state, but only one of these values. */
+/** A read that found nothing, although it must have seen one of these values. */
 export interface Inexplicable {
   readonly read: number;
   readonly values: readonly number[];
@@ -148,7 +148,7 @@ class Round {
       deletes.reach(run, this.#clocks.entry(read, at(deletes.session, run)));
       for (let count = 1; found.length < 2; count++) {
         const write = deletes.after(run, count);
-        // Those after it in its session come after the read as well.
+        // If this delete comes after the read, so do the later deletes of its session.
         if (write === none || this.#isAfter(write, read)) break;
         found.push(write);
       }

@@ -38,8 +38,8 @@ export class Graph {
   }
 
   /**
-   * The predecessors of an operation one by one: the one before in its session, what it read, the inferred
-   * ones. `none` where there is no such one, undefined after the last.
+   * Returns an operation's predecessor by index: 0 is the previous operation of its session, 1 the write that
+   * it read, and the rest are inferred. `none` means that this one is absent, and undefined ends the list.
    */
   predecessor(operation: number, index: number): number | undefined {
     if (index === 0) return this.isOperation(operation) ? at(this.layout.previous, operation) : none;

@@ -3,16 +3,16 @@ import { at, none } from './ints.ts';
 import type { Layout } from './layout.ts';
 
 /**
- * Writes by key and by the session in which they can be seen: a run of them for each such pair, in session
- * order. Of a run only the last write within a clock's reach matters, since those before it come earlier in
- * every order there can be. A cursor in each run finds it, and only moves forward while clocks grow.
+ * Groups writes into runs, one for each key and session in which they are visible, in session order. Only the
+ * last write of a run that a clock covers matters, since the earlier ones precede it in every possible order.
+ * A cursor in each run finds that write, and only moves forward while clocks grow.
  */
 export class Visible {
   /** The runs of a key: from `first[key]` to before `first[key + 1]`. */
   readonly first: Int32Array;
   /** The session of each run. */
   readonly session: Int32Array;
-  /** The places of all runs: a write, and the operation at which it can be seen. */
+  /** The entries of all runs: a write, and the operation at which it becomes visible. */
   readonly writes: Int32Array;
   readonly where: Int32Array;
   /** Where a run begins, and the end of the last one. */

@@ -17,7 +17,7 @@ export class Pending<Input, Output> {
   /** The groups from which some operations have been placed, in order. */
   readonly #begun: number[] = [];
 
-  /** @param callOf The moment an operation is called, in the order of all moments. */
+  /** @param callOf Returns the position of an operation's call among all calls and returns. */
   constructor(
     model: Pick<Model<never, Input, Output>, 'effect' | 'inputKey'>,
     operations: readonly TimedOperation<Input, Output>[],

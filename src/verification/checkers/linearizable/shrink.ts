@@ -7,7 +7,7 @@ import { Search } from './search.ts';
 /** Operations that fit no order, whatever the outcome of the part's other operations. */
 export interface Core<Input, Output> {
   readonly kept: ReadonlySet<TimedOperation<Input, Output>>;
-  /** The longest order of those kept, with what it needs of the others. */
+  /** The longest valid order of the kept operations, including the pending operations that it needs. */
   readonly best: readonly TimedOperation<Input, Output>[];
 }
 
@@ -42,7 +42,7 @@ export class Shrink<State, Input, Output> {
     return this.#core;
   }
 
-  /** Looks at the last few operations that were called before the one that cannot be placed returned. */
+  /** Tries to narrow the core to the last few operations that were called before the stuck one returned. */
   #narrow(): void {
     const { returnMs } = must(stuckOf(this.#core).answer, 'an answer');
     const called = this.#part

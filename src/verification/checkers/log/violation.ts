@@ -4,7 +4,7 @@ import type { Append, NumberRead } from './history.ts';
 export type LogViolationKind =
   /** A replica leaves a number out, or has one twice. */
   | 'gap'
-  /** Two replicas hold different things. */
+  /** The logs of two replicas differ. */
   | 'diverged'
   /** One number was given to two requests. */
   | 'doubled'

@@ -5,7 +5,7 @@ import type { Prng } from '../../../foundation/std/index.ts';
 const attemptsMax = 30;
 const depthMax = 4;
 
-/** Few values, so that calls meet on the same rows. */
+/** There are few values, so that calls often touch the same rows. */
 const texts: Readonly<Record<string, readonly string[]>> = {
   plain: ['a', 'b', 'tea'],
   email: ['ada@example.com', 'bob@example.com'],
@@ -16,7 +16,7 @@ const texts: Readonly<Record<string, readonly string[]>> = {
   'date-time': ['2030-01-01T00:00:01.000Z', '2030-01-02T09:00:00.000Z'],
   duration: ['PT1S'],
   ipv4: ['192.0.2.1'],
-  // Tried for a pattern, which cannot be generated from in general.
+  // These are tried against a regular expression, since matching text cannot be generated in general.
   pattern: [
     'a',
     'A',

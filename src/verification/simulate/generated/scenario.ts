@@ -33,7 +33,8 @@ const describe = ({ api, binding, input }: Call): string =>
   `${api.name}.${binding.name}(${JSON.stringify(input) ?? ''})`;
 
 /**
- * Calls the operations of the contracts with generated inputs, and checks what every application must keep.
+ * Calls the operations of the contracts with generated inputs, and checks the invariants that apply to every
+ * application.
  */
 export function generatedScenario(
   apis: readonly Api[],
@@ -113,7 +114,7 @@ async function send(
   }
 }
 
-/** A table must change at each of two repeats, because a timer may change one once. */
+/** Fails only if two repeats of a call both change a table, because a timer may cause a single change. */
 async function checkIdempotence(simulated: Simulated, call: Call): Promise<void> {
   const run = currentRun();
   const shapes = async (): Promise<Map<string, string>> => {
@@ -162,7 +163,7 @@ async function checkSettled({ request }: Simulated, service: string): Promise<vo
   };
   const list = async <T>(path: string, field: keyof T): Promise<T[]> =>
     [await get(path)].flat().filter((item): item is T => field in Object(item));
-  // One that waits for a timer or a signal is not expected to end.
+  // A transaction that waits for a timer or a signal is not expected to end.
   const transactions = await list<TransactionDetails>(`${transactionsPath}?limit=1000`, 'steps');
   const open = transactions.find(
     ({ state }) => !['committed', 'aborted', 'abandoned', 'waiting'].includes(state),

@@ -139,7 +139,7 @@ export class RealDatabases {
     const place = { name, admin, idle: [], refill: '', isUsed: false };
     this.#places.set(database, place);
     await admin.query('SET synchronous_commit = off');
-    // It keeps triggers from firing during a restore, and needs a superuser.
+    // This setting keeps triggers from firing during a restore, and needs a superuser.
     await admin.query('SET session_replication_role = replica').catch(() => {});
     return place;
   }

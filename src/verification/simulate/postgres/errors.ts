@@ -1,6 +1,6 @@
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 
-/** The real server has refused the simulation. That is no finding about the services. */
+/** The real server has refused the simulation. This does not indicate a bug in the services. */
 export class ServerUnusable extends HoldfastError {
   /** It has no free connection. */
   readonly isFull: boolean;

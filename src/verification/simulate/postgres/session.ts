@@ -27,7 +27,7 @@ export class Session {
   readonly #world: World;
   readonly #endpoint: Endpoint;
   readonly #reader = new MessageReader();
-  /** The first one is running. */
+  /** The queued statements. The first one is running. */
   readonly #statements: Statement[] = [];
   #partial: Message[] = [];
   #database: string | undefined;
@@ -68,7 +68,7 @@ export class Session {
     observe: (pid: number, isOver: () => boolean) => Promise<number[]>,
   ): Promise<number[]> {
     const [backend, statement] = [this.backend as Backend, this.#statements[0] as Statement];
-    // Outside a transaction it holds no lock, so it is in no cycle.
+    // Outside a transaction the session holds no lock, so it cannot be part of a deadlock.
     if (backend.status !== 'T' || statement.isControl) return [];
     let isOver = false;
     await backend.command('SET LOCAL lock_timeout = 0');

@@ -22,7 +22,7 @@ const setting =
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, min: 60_000 };
 const control = /(^|;)\s*(begin|start|commit|end|rollback|abort|savepoint|release|set transaction)\b/i;
 
-/** What may stand before a parenthesis without being a function that has effects or a changing result. */
+/** Matches the keywords and pure functions that may precede a parenthesis in a cacheable read. */
 const pure = /\b(select|from|join|on|where|and|or|not|in|exists|as|min|max|count|sum|coalesce|cast)\s*\(/gi;
 
 const isPureRead = (sql: string): boolean =>

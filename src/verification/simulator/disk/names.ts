@@ -61,7 +61,7 @@ export class NameLog {
       if (change.order > mark || !touches(change, directory)) {
         kept.push(change);
       } else if (change.kind === 'rename' && change.from !== directory) {
-        // The old name goes only with its own folder's sync.
+        // The old name is removed durably only when its own folder is synced.
         change.to.durable.set(change.toName, change.node);
         const { from, fromName, node, order } = change;
         kept.push({ kind: 'unlink', directory: from, name: fromName, node, order });
@@ -73,7 +73,7 @@ export class NameLog {
   }
 
   powerCut(prng: Prng): void {
-    // A journalling file system keeps a prefix, others any part.
+    // A journalling file system keeps a prefix of the pending changes. Others may keep any subset.
     const prefix = prng.chance(0.5) ? prng.below(this.#pending.length + 1) : -1;
     this.#pending.forEach((change, index) => {
       if (prefix >= 0 ? index < prefix : prng.chance(0.5)) apply(change);

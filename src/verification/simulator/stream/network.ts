@@ -41,7 +41,7 @@ export class SimulatedNetwork implements Network {
       let open = true;
       const welcome = (endpoint: Endpoint, remote: Address): void =>
         this.#post(() => {
-          if (open) this.#welcome(endpoint, remote, accept);
+          if (open) this.#acceptConnection(endpoint, remote, accept);
           else endpoint.orphan(true);
         });
       const outcome = this.#stack.listen(address, welcome, this.#post);
@@ -73,7 +73,7 @@ export class SimulatedNetwork implements Network {
     return nowhere;
   }
 
-  #welcome(endpoint: Endpoint, remote: Address, accept: Accept): void {
+  #acceptConnection(endpoint: Endpoint, remote: Address, accept: Accept): void {
     // The connection broke before the program saw it.
     if (endpoint.closed) return;
     this.#recorder.record(this.#host, 'accepted', remote.host);

@@ -10,7 +10,7 @@ interface Piece {
 export class ReceiveQueue {
   #expected = 0;
   #ended = false;
-  #strays: Piece[] = [];
+  #outOfOrder: Piece[] = [];
   #unread: Uint8Array[] = [];
   #unreadBytes = 0;
 
@@ -36,16 +36,16 @@ export class ReceiveQueue {
   accept(position: number, bytes: Uint8Array, end: boolean): void {
     if (position > this.#expected) {
       const fits = position + bytes.byteLength <= this.#expected + limits.receiveBytesMax;
-      const index = this.#strays.findIndex((piece) => piece.position === position);
+      const index = this.#outOfOrder.findIndex((piece) => piece.position === position);
       // Of two segments with the same start the later is kept, because a retransmission can only be longer.
-      if (fits) this.#strays.splice(index < 0 ? 0 : index, index < 0 ? 0 : 1, { position, bytes, end });
+      if (fits) this.#outOfOrder.splice(index < 0 ? 0 : index, index < 0 ? 0 : 1, { position, bytes, end });
       return;
     }
     this.#append({ position, bytes, end });
-    while (this.#strays.length > 0) {
-      const index = this.#strays.findIndex((piece) => piece.position <= this.#expected);
+    while (this.#outOfOrder.length > 0) {
+      const index = this.#outOfOrder.findIndex((piece) => piece.position <= this.#expected);
       if (index < 0) return;
-      for (const piece of this.#strays.splice(index, 1)) this.#append(piece);
+      for (const piece of this.#outOfOrder.splice(index, 1)) this.#append(piece);
     }
   }
 
@@ -59,7 +59,7 @@ export class ReceiveQueue {
   clear(): void {
     this.#unread = [];
     this.#unreadBytes = 0;
-    this.#strays = [];
+    this.#outOfOrder = [];
   }
 
   #append({ position, bytes, end }: Piece): void {

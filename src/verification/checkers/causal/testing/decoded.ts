@@ -18,13 +18,13 @@ export const untold = -2;
 
 export interface Decoded {
   readonly operations: readonly Operation[];
-  /** For each read the write it saw, or one of the above. */
+  /** For each read, the write that it saw, or one of the negative constants above. */
   readonly source: readonly number[];
   /** Every value read was written, to that key; final states are equal. */
   readonly isWellFormed: boolean;
 }
 
-/** A history as the reference reads it. */
+/** Converts a history to the form that the reference definition uses. */
 export function decode(history: CausalHistory): Decoded {
   const columns = history.columns();
   const operations = [...columns.code.keys()].map((index) => operationOf(columns, index));
