@@ -28,7 +28,7 @@ beforeAll(() => plane.start(), 120_000);
 afterAll(() => plane.stop());
 
 it('passes server-side validation and the restricted profile, with and without mutual TLS', async () => {
-  // The second is a dry run: without a kubelet, a rollout would never finish.
+  // The second set of flags is a dry run: without a kubelet, a rollout would never finish.
   for (const flags of [
     ['--tls=holdfast-tls'],
     ['--ingress=nginx', '--proxies=10.0.0.0/24', '--host=a.test'],

@@ -69,7 +69,7 @@ it.each([
   ['postgres-1', [], 'initdb'],
   ['postgres-1', ['postgres-3'], 'pg_basebackup'],
   ['postgres-2', [], 'pg_basebackup'],
-])('an empty %s, with data in %j, runs %s', (node, others, program) => {
+])('%s with an empty volume, when the volumes %j have data, runs %s', (node, others, program) => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-compose-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const { entrypoint, environment, volumes } = read(committed).services[node];
@@ -92,11 +92,11 @@ it.each([
   [{ instances: 2, env: { FILE: '{data}/a' } }, [], /would share the folder \{data\}/],
   [{ deploy: { volumeGiB: 1, instancesMax: 2 } }, [], /cannot be scaled/],
   [{ instances: 3, deploy: { instancesMax: 2 } }, [], /more than its instancesMax/],
-])('refuses %j', (options, onSqlite, message) => {
+])('refuses to deploy a service with the options %j', (options, onSqlite, message) => {
   expect(() => plan({ orders: { module, ...options } }, onSqlite)).toThrow(message);
 });
 
-it('asks only those services for their database that have no URL for one', () => {
+it('checks for SQLite storage only in services that have no DATABASE_URL', () => {
   const topology = topologyOf({
     plain: { module, instances: 2 },
     engine: { module, env: { DATABASE_URL: '{postgres}' } },

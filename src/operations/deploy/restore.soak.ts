@@ -15,7 +15,7 @@ const compose = (line: string) => bridge.compose(line.split(' '));
 const replicas = async () => (await compose('ps --services')).match(/kvs-\d/g)?.sort() ?? [];
 const put = async (value: string) => (await fetch(url, { method: 'PUT', body: `{"value":"${value}"}` })).ok;
 
-/** Starts a command, and returns what kills it with all that a terminal would. */
+/** Starts a command, and returns a function that kills its whole process group. */
 function killable(line: string) {
   const options = { cwd: bridge.project, env: bridge.env, detached: true, stdio: 'ignore' } as const;
   const { pid } = spawn(process.execPath, ['src/cli/bin.mjs', ...line.split(' ')], options);
@@ -30,7 +30,7 @@ beforeAll(async () => {
 }, 300_000);
 afterAll(() => bridge.stop());
 
-it('refuses a restore that is not confirmed, or is for up', async () => {
+it('refuses to restore a Compose backup without --yes or without --compose', async () => {
   await expect.poll(() => put('old'), poll).toBe(true);
   await holdfast('backup a.tgz --compose');
   await expect(holdfast('restore a.tgz --compose')).rejects.toThrow('Add --yes');
@@ -39,7 +39,7 @@ it('refuses a restore that is not confirmed, or is for up', async () => {
   await expect.poll(() => put('new'), poll).toBe(true);
 });
 
-it('starts again what a killed backup had stopped, and nothing else', async () => {
+it('restarts only the containers that a killed backup had stopped', async () => {
   await compose('stop kvs-3');
   const kill = killable('backup b.tgz --compose');
   await expect.poll(replicas, poll).toEqual([]);

@@ -9,7 +9,7 @@ const config = new URL('./testing/fixtures/blog.config.ts', import.meta.url);
 const run = (BUG, seeds) =>
   simulate({ config, env: { BUG }, instances: 1, seeds, settleMs: 10_000, reportFolder });
 
-it('passes code that salts, stamps and replaces rows, and warns of an input it cannot make', async () => {
+it('accepts salts, timestamps and replaced rows, and warns when it cannot generate an input', async () => {
   const { outcomes, warnings } = await run('', 10);
   expect(
     Object.keys(outcomes)

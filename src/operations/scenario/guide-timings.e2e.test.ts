@@ -1,4 +1,4 @@
-// Promises of the guides on events and transactions that are easiest to check on virtual time.
+// Checks the timings that the guides on events and transactions state, on virtual time.
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { defineApi, implement } from '../../application/api/index.ts';
@@ -16,7 +16,7 @@ const shopWith = (saga, input = {}) =>
     handlers: { run: async (_, { sagas }) => void (await sagas.saga.run(input, { key: 'k' })) },
   });
 
-it('takes a saga over 1.2 s after its owner has died, if a caller is waiting', async () => {
+it('another instance resumes a saga 1.2 s after its owner dies, if a caller is waiting', async () => {
   const attemptsMs = [];
   const run = () => void (attemptsMs.push(Date.now()) === 1 && currentProcess().crash());
   const saga = defineSaga('work').step('work', { run, compensate() {} });

@@ -3,7 +3,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Scenario } from '../../verification/simulate/index.ts';
 import type { ScenarioSource } from '../topology/index.ts';
 
-/** A config's `scenario`, for a file. */
+/** Returns a value for a config's `scenario` that imports the given file. */
 export const scenarioAt =
   (file: string): ScenarioSource =>
   () =>

@@ -132,7 +132,7 @@ it('finds that a repeated call adds to a NUMERIC column', async () => {
   ).rejects.toThrow('each delivery changes the table totals of blog');
 }, 120_000);
 
-it('names a server that cannot be used', async () => {
+it('names the PostgreSQL server in the error when it is unusable', async () => {
   const options = { services: [bank], workload() {}, invariant() {} };
   await expect(simulate({ ...options, postgres: `${postgresUrl}/holdfast_missing` })).rejects.toThrow(
     /PostgreSQL server of the simulation cannot be used.*does not exist/,

@@ -122,7 +122,7 @@ it('takes random values and generated keys from the seed', async () => {
   expect(await observe(draw, { seed: 2 })).toEqual([second]);
 });
 
-it('carries out work of the thread pool, and delivers it in the order of the seed', async () => {
+it('runs thread pool tasks, and delivers their results in an order that the seed decides', async () => {
   const work = async () => {
     const order = [];
     const tasks = {

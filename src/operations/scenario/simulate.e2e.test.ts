@@ -21,7 +21,7 @@ const reportFolder = mkdtempSync(join(tmpdir(), 'holdfast-pages-'));
 afterAll(() => rmSync(reportFolder, { recursive: true }));
 const simulate = (options) => simulateIn({ reportFolder, ...options });
 
-/** Without a key, an operation that claims to be idempotent is not. */
+/** A counter service. Without an idempotency key, a repeated `add` takes effect twice. */
 function counter(terms) {
   const api = defineApi('counter', { add: { input: z.string(), ...terms } });
   const add = (_id, { tx, database }) => (tx ?? database).insertInto('adds').values({ n: 1 }).execute();
@@ -203,7 +203,7 @@ it('gives each instance of a module its own variables, and loses them in a crash
   }
 });
 
-it('makes an external slow, down, refuse, fail, and lose a response', async () => {
+it('injects delays, outages, refusals, errors and lost responses into an outside API', async () => {
   const seen = new Set();
   const origin = 'https://pay.example.com';
   await simulate({

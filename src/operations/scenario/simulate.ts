@@ -52,7 +52,7 @@ export async function withSimulation<Result>(
 ): Promise<void> {
   check(options);
   const { postgres, reportFolder = join('.holdfast', 'simulations') } = options;
-  // Nothing there needs to be durable.
+  // Prefer a folder in memory, because the simulation's files need not be durable.
   const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'holdfast-simulation-'));
   const virtualized = virtualize();
   let simulation: Simulation<Result> | undefined;

@@ -2,7 +2,7 @@ import type { ProcessSpec } from '../../topology/index.ts';
 import { images } from '../limits.ts';
 import { bash, healthcheck, type Part } from './container.ts';
 
-/** It retries, because waiting for a healthy container would make `docker compose up` fail with it. */
+/** curl retries instead of relying on a health check, whose failure would fail `docker compose up`. */
 const send = `cd /elk
 send() { curl -sS --fail-with-body --retry 120 --retry-delay 5 --retry-all-errors "$@"; echo; }`;
 
@@ -23,7 +23,7 @@ until curl -sf -o /dev/null http://elasticsearch:9200/_index_template/holdfast-l
 exec /usr/local/bin/docker-entrypoint
 `;
 
-/** Compose cannot set a variable by profile, so the collector ships from when the name exists. */
+/** Compose cannot set a variable by profile, so the collector starts shipping once `logstash` resolves. */
 export function logstashVariables({ env, deploy }: ProcessSpec): Record<string, string> {
   const hasOwn = env.LOGSTASH_URL ?? deploy?.env?.LOGSTASH_URL ?? deploy?.secrets?.includes('LOGSTASH_URL');
   return hasOwn ? {} : { LOGSTASH_URL: 'http://logstash.:8080', LOGSTASH_OPTIONAL: 'true' };

@@ -4,8 +4,8 @@ import { after, bash, confined, healthcheck, type Part, secretsVolume } from './
 const nodes = ['postgres-1', 'postgres-2', 'postgres-3'];
 const hosts = nodes.map((name) => `${name}:5432`).join();
 /**
- * A replica's WAL receiver ignores `connect_timeout`. Without the others it waits for minutes on the address
- * of a primary that has vanished, and a promoted replica cannot commit until it follows.
+ * A replica's WAL receiver ignores `connect_timeout`. Without the TCP timeouts it waits for minutes on a
+ * primary that has vanished, and a promoted replica cannot commit until this replica follows it.
  */
 const timeouts = 'connect_timeout=3&tcp_user_timeout=5000&keepalives_idle=2&keepalives_interval=1';
 
@@ -35,9 +35,9 @@ exec postgres -c listen_addresses="$HOST" -c unix_socket_directories=/tmp -c max
 `;
 
 /**
- * It runs at every `up`, so it also adds the databases of new services and applies new passwords. Earlier
- * releases gave every database to the role `app`. That role loses its password, and becomes a member of the
- * new owners, so that an earlier Compose file works again.
+ * This script runs at every `up`, so it also adds the databases of new services and applies new passwords.
+ * Earlier releases gave every database to the role `app`. That role loses its password, and becomes a member
+ * of the new owners, so that an earlier Compose file works again.
  */
 const setup = (databases: readonly string[]): string => `
 export PGPASSWORD=$(cat /secrets/postgres-password)
