@@ -23,7 +23,7 @@ export const limits = {
   /** A transaction ends at this expanded size, or at `recordsMax`. Its last request may exceed the limit. */
   transactionBytesMax: 8 * 1024 * 1024,
 
-  /** How far a time may lie ahead of the collector's clock, and how far behind. */
+  /** How far a record's timestamp may be ahead of the collector's clock, and how far behind. */
   aheadMs: 10 * 60_000,
   behindMs: 24 * 3_600_000,
   /** Total text of one log record or span, of a series' identifying attributes, or of a resource. */

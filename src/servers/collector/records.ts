@@ -74,7 +74,7 @@ export interface PointRecord {
 
 /** The records of one request. */
 export interface Batch {
-  /** The same for a request that is sent again, if it has an Idempotency-Key. */
+  /** The deduplication key, if the request has an Idempotency-Key. A retry has the same one. */
   readonly key?: string | undefined;
   readonly logs: readonly LogRecord[];
   readonly spans: readonly SpanRecord[];

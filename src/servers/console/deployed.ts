@@ -13,7 +13,7 @@ export const readOnlyText = 'This console is read-only: Compose or Kubernetes ru
 
 type Listing = Pick<ProcessList, 'processes' | 'events'>;
 
-/** A deployment without `holdfast up`. Its registry lists the processes, and nothing can be done to them. */
+/** The platform of a deployment without `holdfast up`. It lists processes from the registry, read-only. */
 export function deployedPlatform(place: ClusterPlace, clock: Clock): Platform {
   const refuse = () => Promise.reject(new HoldfastError('permission_denied', readOnlyText));
   let last: { readonly atMs: number; readonly listing: Promise<Listing> } | undefined;

@@ -25,7 +25,7 @@ export function consoleService(): ServiceDefinition {
   return defineService({
     name: 'console',
     announce: false,
-    // Its token guards it: a browser has no client certificate.
+    // The token protects the console instead of mutual TLS, because a browser has no client certificate.
     public: {},
     http(app, { host: { clock }, log, env, onDrain }) {
       const { token, control, reports } = consoleSettings(env.variables);
@@ -51,7 +51,7 @@ export function consoleService(): ServiceDefinition {
         },
       });
       const audit = createAudit(env.dataFolder, log, clock);
-      // In a deployment, a token that is derived from a key is replaced with that key.
+      // In a deployment, a token derived from the cluster key changes when that key is rotated.
       const isDerived = control === undefined && token === consoleTokenOf(env.variables.CLUSTER_KEY ?? '');
       const currentToken = (): string => (isDerived ? consoleTokenOf(env.clusterKey ?? '') : token);
       guard(app, { token: currentToken, host: env.host, port: env.port });

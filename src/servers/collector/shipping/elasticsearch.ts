@@ -15,7 +15,7 @@ export function toElasticsearch(destination: Destination, log: Logger): Send {
   let isPrepared = false;
   return async (documents) => {
     if (!isPrepared) await prepare(destination, log);
-    // After a failed connection it may be a new cluster.
+    // If the request fails, prepare again: the next connection may reach a new cluster.
     isPrepared = false;
     const body = documents.map(bulkLines).join('');
     const path = '/_bulk?filter_path=items.*.status,items.*.error';
@@ -36,7 +36,7 @@ function bulkLines(document: LogDocument): string {
 }
 
 function outcomeOf({ create: { status, error } = { status: 500 } }: BulkItem): Outcome {
-  // 409: an earlier attempt has stored it.
+  // 409 means that an earlier attempt has stored the document.
   if (status < 300 || status === 409) return { kind: 'stored' };
   const why = `${status} ${error?.type}: ${error?.reason?.slice(0, 200)}`;
   // Other refusals, such as a closed index or a full disk, are not the document's fault.

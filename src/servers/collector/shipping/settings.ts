@@ -9,7 +9,7 @@ export interface ShippingSettings {
   readonly authorization: string | undefined;
   /** PEM text of the certificate authorities to trust in place of the system's. */
   readonly ca: string | undefined;
-  /** Shipping begins, without an error until then, when the URL's host name resolves. */
+  /** If true, shipping waits without an error until the URL's host name resolves. */
   readonly isOptional: boolean;
 }
 

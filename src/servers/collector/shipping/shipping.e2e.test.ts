@@ -183,6 +183,6 @@ it.each([
   [{ LOGSTASH_URL: 'http://a', LOGSTASH_PASSWORD: 'secret' }, /LOGSTASH_PASSWORD needs LOGSTASH_USERNAME/],
   [{ ELASTICSEARCH_URL: 'http://ada@a', ELASTICSEARCH_API_KEY: 'secret' }, /not both/],
   [{ ELASTICSEARCH_URL: 'https://a', ELASTICSEARCH_CA_FILE: '/missing' }, /CA_FILE cannot be read/],
-])('refuses %j', (variables, message) => {
+])('refuses the shipping settings %j', (variables, message) => {
   expect(() => collectorSettings(variables)).toThrow(message);
 });

@@ -32,7 +32,7 @@ export class Writer {
   /** Undefined before the first write, and when the disk had no room for a new one. */
   #slice: Slice | undefined;
   /** The slice has reached its limit of instances or series. */
-  #isCrowded = false;
+  #isAtCardinalityLimit = false;
 
   constructor(options: WriterOptions, nowMs: number, observe: (event: WriterEvent) => void) {
     this.#options = options;
@@ -55,7 +55,7 @@ export class Writer {
     for (let isSecond = false; ; ) {
       try {
         const refused = this.#open(nowMs).write(batches, nowMs);
-        this.#isCrowded ||= refused.some(({ isCrowded }) => isCrowded);
+        this.#isAtCardinalityLimit ||= refused.some(({ isCrowded }) => isCrowded);
         this.#keepBudget(nowMs);
         return refused;
       } catch (error) {
@@ -74,7 +74,7 @@ export class Writer {
     const slice = this.#slice;
     if (slice === undefined) return;
     this.#slice = undefined;
-    this.#isCrowded = false;
+    this.#isAtCardinalityLimit = false;
     slice.close();
     this.#closed.set(slice.startMs, bytesOf(this.#options.folder, slice.startMs));
   }
@@ -108,13 +108,13 @@ export class Writer {
   }
 
   #isWritable(startMs: number, bytes: number, nowMs: number): boolean {
-    const lengthMs = this.#isCrowded ? limits.crowdedSliceMs : limits.sliceMs;
+    const lengthMs = this.#isAtCardinalityLimit ? limits.crowdedSliceMs : limits.sliceMs;
     const isCurrent = nowMs >= startMs - limits.aheadMs && nowMs < startMs + lengthMs;
-    return isCurrent && bytes < this.#roomBytes * limits.sliceShare;
+    return isCurrent && bytes < this.#capacityBytes * limits.sliceShare;
   }
 
   /** The space available to all slices. On a disk smaller than the budget, one slice must not fill it. */
-  get #roomBytes(): number {
+  get #capacityBytes(): number {
     const { folder, bytesMax } = this.#options;
     return Math.min(bytesMax, this.#bytes + freeBytesBeside(folder));
   }

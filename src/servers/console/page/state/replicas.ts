@@ -48,19 +48,22 @@ export const vectorOf = (replica: InstanceRow | undefined): Vector =>
   new Map(replica === undefined ? [] : byPeer(replica, 'store.applied'));
 
 /** Counts the writes of an incarnation that some replica had earlier, and this one still lacks. */
-export function lackOf(vector: Vector, earlier: readonly Vector[], life: string): number {
+export function lackOf(vector: Vector, earlier: readonly Vector[], incarnation: string): number {
   if (vector.size === 0) return 0;
-  return Math.max(0, ...earlier.map((each) => (each.get(life) ?? 0) - (vector.get(life) ?? 0)));
+  return Math.max(
+    0,
+    ...earlier.map((each) => (each.get(incarnation) ?? 0) - (vector.get(incarnation) ?? 0)),
+  );
 }
 
 /** Names the replica of an incarnation such as `127.0.0.1:8090 4f1c`. */
-export const writerOf = (life: string, all: readonly InstanceRow[]): string =>
-  nameOf(life.split(' ')[0] ?? '', all);
+export const writerOf = (incarnation: string, all: readonly InstanceRow[]): string =>
+  nameOf(incarnation.split(' ')[0] ?? '', all);
 
-/** Returns all incarnations that any replica knows, ordered by the replica that wrote in them. */
+/** Returns all incarnations that any replica knows, ordered by the replica that they belong to. */
 export function livesIn(vectors: readonly Vector[], all: readonly InstanceRow[]): string[] {
-  const placeOf = (life: string): number =>
-    all.findIndex(({ instance }) => instance === writerOf(life, all));
-  const lives = new Set(vectors.flatMap((vector) => [...vector.keys()]));
-  return [...lives].toSorted().toSorted((a, b) => placeOf(a) - placeOf(b));
+  const placeOf = (incarnation: string): number =>
+    all.findIndex(({ instance }) => instance === writerOf(incarnation, all));
+  const incarnations = new Set(vectors.flatMap((vector) => [...vector.keys()]));
+  return [...incarnations].toSorted().toSorted((a, b) => placeOf(a) - placeOf(b));
 }

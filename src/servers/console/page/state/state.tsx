@@ -15,7 +15,7 @@ import { Vectors } from './vectors.tsx';
 
 type Column = readonly [title: string, read: (replica: InstanceRow) => string];
 
-/** `none` is the value of a metric that is absent while the instance reports others. */
+/** Formats a protocol metric. `none` is shown if a responding instance does not report it. */
 const metric =
   (name: string, none?: number) =>
   ({ protocol, isSilent }: InstanceRow): string => {

@@ -14,18 +14,18 @@ const lookBackMs = 20_000;
 export function Vectors({ replicas, shown }: GroupProps) {
   const before = momentsBetween(shown.atMs - lookBackMs, shown.atMs - inFlightMs).at(-1);
   const all = replicas.map(vectorOf);
-  const lives = livesIn(all, replicas);
+  const incarnations = livesIn(all, replicas);
   const earlier = replicas.map(({ instance }) => vectorOf(before?.tables.instances[instance]));
-  if (lives.length === 0) return null;
+  if (incarnations.length === 0) return null;
   return (
     <div className="wide">
       <table className="vectors">
         <thead>
           <tr>
             <th scope="col">Version vector, by origin</th>
-            {lives.map((life) => (
-              <th key={life} scope="col" title={`incarnation ${life.split(' ')[1]}`}>
-                {writerOf(life, replicas)}
+            {incarnations.map((incarnation) => (
+              <th key={incarnation} scope="col" title={`incarnation ${incarnation.split(' ')[1]}`}>
+                {writerOf(incarnation, replicas)}
               </th>
             ))}
             <th scope="col">Missing writes</th>
@@ -34,13 +34,16 @@ export function Vectors({ replicas, shown }: GroupProps) {
         <tbody>
           {replicas.map(({ instance }, index) => {
             const vector: Vector = all[index] ?? new Map();
-            const missing = lives.reduce((sum, life) => sum + lackOf(vector, earlier, life), 0);
+            const missing = incarnations.reduce(
+              (sum, incarnation) => sum + lackOf(vector, earlier, incarnation),
+              0,
+            );
             return (
               <tr key={instance}>
                 <th scope="row">{instance}</th>
-                {lives.map((life) => (
-                  <td key={life} data-bad={lackOf(vector, earlier, life) > 0 || undefined}>
-                    {vector.has(life) ? count(vector.get(life) ?? 0) : '–'}
+                {incarnations.map((incarnation) => (
+                  <td key={incarnation} data-bad={lackOf(vector, earlier, incarnation) > 0 || undefined}>
+                    {vector.has(incarnation) ? count(vector.get(incarnation) ?? 0) : '–'}
                   </td>
                 ))}
                 <td data-bad={missing > 0 || undefined}>
