@@ -43,8 +43,8 @@ export const MessageSent = defineEvent(
 );
 export const ChatDeleted = defineEvent('chat.deleted', z.object(ofChat), byChat);
 /**
- * What a deleted chat leaves to the warehouse, in parts, before `ChatDeleted`. Other events may be missing:
- * an older release published none. `messages` are `[seq, userId, atMs]`.
+ * The facts of a deleted chat for the warehouse, published in parts before `ChatDeleted`. Its other events
+ * may be missing, because an older release published none. `messages` are `[seq, userId, atMs]`.
  */
 export const ChatErased = defineEvent(
   'chat.erased',

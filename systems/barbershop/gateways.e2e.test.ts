@@ -15,7 +15,7 @@ it('trusts a gateway that is added later and sends it revocations', async () => 
   const env = {
     HOLDFAST_REGISTRY: `http://${shop.addressOf('registry')}`,
     CLUSTER_KEY: await shop.clusterKey(),
-    // Without the token, a service can go only by this gateway's signature.
+    // The user's token is not forwarded, so a service must trust this gateway's identity token.
     HOLDFAST_ROUTES: JSON.stringify({ ...gateway, defaults: { forwardToken: false } }),
   };
   const second = await new ServiceProcess('src/servers/gateway/main.ts', { env }).start();

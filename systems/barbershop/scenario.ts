@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { defineScenario, type Simulated } from 'holdfast/simulate';
 import { Chatter } from './load/chatter.ts';
 
-/** More than the deliberate bug `double-message` lets through before it strikes. */
+/** Enough messages to trigger the deliberate bug `double-message`. */
 const messageCount = 22;
 const attemptsMax = 100;
 
@@ -104,7 +104,7 @@ export class Shop {
   }
 }
 
-/** Three customers chat and book. One is refused the deletion of their account, and two get it. */
+/** Three customers chat and book. Two then delete their accounts, and the third one's deletion is refused. */
 async function workload({ address }: Simulated) {
   const shop = new Shop(address('gateway'));
   const [barber, stayer, leaver, lingerer] = (await Promise.all(

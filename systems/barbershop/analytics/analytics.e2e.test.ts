@@ -52,7 +52,7 @@ it('backfills data from an earlier release, even if it is erased before the firs
   expect(await admin.send('GET', `/analytics/barbers/${barberId}`)).toMatchObject(expected);
 });
 
-it("matches the workload's own record after deletions, kills and a rebuild", async () => {
+it("reports the workload's expected statistics after deletions, kills and a rebuild", async () => {
   const workload = new Workload(`http://${shop.gateway}`, 1);
   for (let count = 0; count < 3; count++) await workload.hire();
   await runWithKills(shop, workload, 40, 20);
@@ -121,7 +121,7 @@ it('does not advance as_of while a source is down, but loads the other sources',
     text: expect.stringContaining('booking was not loaded'),
   });
 
-  // It comes back with a new database, in which the ids mean something else.
+  // Booking restarts with a new database, in which the old ids mean something else.
   rmSync(dirname(shop.databaseOf('booking').file), { recursive: true });
   await shop.resume('booking');
   await admin.send('POST', '/analytics/etl/run');

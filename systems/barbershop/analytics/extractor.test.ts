@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { Extractor } from './extractor.ts';
 import { sources } from './sources.ts';
 
-it('loads the events that replace lost ones at the same positions, and reads the tables again', async () => {
+it('after a source has lost events, loads those now at their positions and rereads the tables', async () => {
   const payload = JSON.stringify({ userId: 7, ratingTenths: 45 });
   const tip = { stream: 's', mark: '1:9', next: 1, missed: 0, events: [] };
   const request = async ({ path, json }) => {

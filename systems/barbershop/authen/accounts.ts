@@ -41,7 +41,7 @@ export class Accounts {
   /** Returns undefined for a wrong username or password. Both take the same time, to hide which it was. */
   async signIn(username: string, password: string, address: string): Promise<Session | undefined> {
     const { users, passwords } = this.#parts;
-    const account = await this.#prove(normalized(username), password, address);
+    const account = await this.#verifyPassword(normalized(username), password, address);
     if (account === undefined) return undefined;
     // The plain password is available only now, so this is when it can be rehashed at the current cost.
     if (passwords.isOutdated(account.password)) {
@@ -64,7 +64,7 @@ export class Accounts {
     change: { readonly from: string; readonly to: string; readonly address: string },
   ): Promise<boolean> {
     const { users, passwords } = this.#parts;
-    const account = await this.#prove(username, change.from, change.address);
+    const account = await this.#verifyPassword(username, change.from, change.address);
     if (account?.user.id !== id) return false;
     const isChanged = await users.changePassword(account, await passwords.hash(change.to));
     if (isChanged) await this.#parts.revocations.delivered();
@@ -97,7 +97,7 @@ export class Accounts {
   }
 
   /** Returns the account if the password is correct. */
-  async #prove(username: string, password: string, address: string): Promise<Account | undefined> {
+  async #verifyPassword(username: string, password: string, address: string): Promise<Account | undefined> {
     const { users, passwords, attempts } = this.#parts;
     await attempts.begin(username, address);
     let isWrong = false;

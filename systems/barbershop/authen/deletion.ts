@@ -13,7 +13,7 @@ export function deletionActions(
   announce: (userId: number) => Promise<void>,
 ): Record<string, Action<Deletion, Tables>> {
   const erase = ({ tx, input }: Context): Promise<boolean> => eraseUser(tx, input.userId);
-  // Changes are ordered by an exclusive transaction, which an action's own is not.
+  // This runs after the commit: the change feed needs an exclusive transaction, and the action's is not.
   const after = ({ input }: Pick<Context, 'input'>): Promise<void> => announce(input.userId);
   return {
     'delete-account': { ...onAccount, prepare: authorize, commit: erase, after },

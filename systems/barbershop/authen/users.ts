@@ -187,7 +187,7 @@ export class Users {
 
   /** Returns undefined unless the user is an employee. */
   rate(id: number, tenths: number): Promise<User | undefined> {
-    // Only the row's lock is needed: it orders the events as the ratings.
+    // The row lock suffices: it keeps the events in the same order as the ratings.
     const transaction = this.#database.transaction().setIsolationLevel('read committed');
     return transaction.execute(async (tx) => {
       const rated = await tx

@@ -60,7 +60,7 @@ export const occupying = (from: Reader, employeeId: number, period: Slot): Promi
     .where('state', 'in', liveStates)
     .execute();
 
-/** Stores a request. `startSaga` returns the id of the saga that sees it through. */
+/** Stores a requested appointment. `startSaga` returns the id of its booking saga. */
 export async function addAppointment(
   tx: Tx,
   wanted: Omit<Appointment, 'id' | 'state' | 'transactionId'>,

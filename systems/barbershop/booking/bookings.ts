@@ -51,7 +51,7 @@ export class Bookings {
     });
   }
 
-  /** Returns undefined for a barber who has set none. Rejects with `not_found` for any other user. */
+  /** Returns undefined for a barber who has set no hours. Rejects with `not_found` for a non-barber. */
   async hoursOf(employeeId: number): Promise<Hours | undefined> {
     const { database, guard } = this.#parts;
     await guard.wait([userKey(employeeId)]);

@@ -8,7 +8,7 @@ import { noticeOf } from './sagas.ts';
 
 export const Remind = defineJob('remind', z.object({ id: z.int() }));
 
-/** Within the last day, the notice of the confirmation is reminder enough. */
+/** Schedules a reminder, unless the appointment is within a day, when the confirmation notice suffices. */
 export async function planReminder(tx: Tx, { id, startsAtMs }: Appointment, clock: Clock): Promise<void> {
   const dueAtMs = startsAtMs - limits.reminderMs;
   if (dueAtMs > clock.wallMs()) await tx.enqueue(Remind, { id }, { dueAtMs, key: `${id}` });
@@ -17,7 +17,7 @@ export async function planReminder(tx: Tx, { id, startsAtMs }: Appointment, cloc
 export const cancelReminder = (tx: Tx, { id }: Appointment): Promise<boolean> =>
   tx.cancelJob(Remind, `${id}`);
 
-/** It reads the appointment again, because a deletion or an earlier release leaves the job in place. */
+/** Rereads the appointment first, because a deletion or an earlier release does not cancel the job. */
 export async function remind(tx: Tx, id: number, { sagas, clock }: DeletionParts): Promise<void> {
   const appointment = await findAppointment(tx, id);
   if (appointment?.state !== 'confirmed' || appointment.startsAtMs <= clock.wallMs()) return;

@@ -77,7 +77,7 @@ export async function openChat(context: Starting, environment: ChatEnvironment) 
     identities,
     peers,
     sockets,
-    /** It publishes events, so it begins after `start`. */
+    /** Following users publishes events, so call this after `start`. */
     async followUsers() {
       userChanges = await followUsers({ changedUsers, peers, sessions }, context);
     },

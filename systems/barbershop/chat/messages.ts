@@ -46,7 +46,7 @@ export class Messages {
     this.#clock = clock;
   }
 
-  /** Stores all posts in one transaction, whose number of statements grows only with the resent ones. */
+  /** Stores all posts in one transaction. Only resent posts add to its number of statements. */
   store(posts: readonly Post[]): Promise<readonly Verdict[]> {
     const atMs = Math.round(this.#clock.wallMs());
     return this.#database.exclusively(async (tx) => {
@@ -194,7 +194,7 @@ async function append(
   return append(tx, chats, others, atMs);
 }
 
-/** Brings the chats up to their new messages. A member who writes has read everything before. */
+/** Updates each chat's last message and read marks. A member who writes has read all earlier messages. */
 function advanceChats(tx: Tx, chatIds: readonly number[], atMs: number): Promise<unknown> {
   return sql`UPDATE chats SET last_at_ms = ${atMs}, (last_seq, customer_read, employee_read) = (
       SELECT MAX(seq),

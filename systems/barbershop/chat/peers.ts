@@ -113,7 +113,7 @@ export class Peers {
       });
     }
     if (isShared) this.shards = new Map([...this.shards, ...others]);
-    this.#lookNowAndThen();
+    this.#pollPeriodically();
   }
 
   /** Notifies the members on all instances of newly stored messages. */
@@ -172,12 +172,12 @@ export class Peers {
   }
 
   /** Polls, because an unreachable instance may still store messages without notifying this one. */
-  #lookNowAndThen(): void {
+  #pollPeriodically(): void {
     this.#timer = this.#context.host.clock.setTimer(limits.catchUpMs, () => {
       const down = [...(this.#links?.links() ?? [])].filter(({ peer }) => peer === undefined);
       if (down.length > 0 || this.#isUnlisted) void this.#rooms.catchUp();
       for (const link of down) if (!this.#listed.includes(link.address)) link.close();
-      this.#lookNowAndThen();
+      this.#pollPeriodically();
     });
   }
 }

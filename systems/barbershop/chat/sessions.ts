@@ -21,7 +21,7 @@ export class Sessions {
     const connected = { session, end };
     const ofUser = this.#connected.get(id) ?? new Set();
     this.#connected.set(id, ofUser.add(connected));
-    void this.#lookAgain(person, end);
+    void this.#recheck(person, end);
     return () => {
       ofUser.delete(connected);
       if (ofUser.size === 0 && this.#connected.get(id) === ofUser) this.#connected.delete(id);
@@ -34,7 +34,7 @@ export class Sessions {
   }
 
   /** Rechecks the session, which may have ended after authentication but before `add` registered it. */
-  async #lookAgain(person: Pick<Person, 'id' | 'session'>, end: () => void): Promise<void> {
+  async #recheck(person: Pick<Person, 'id' | 'session'>, end: () => void): Promise<void> {
     // While the database is unavailable, all connections stay open.
     if (!(await this.#changedUsers.isCurrent(person).catch(() => true))) end();
   }

@@ -39,7 +39,7 @@ export class Sockets {
     const name = 'holdfast.websocket.connections';
     const info = { name, unit: '{connection}', description: 'WebSockets that are open.' };
     context.meter.gauge(info, [], (report) => report(this.#server.clients.size));
-    this.#pingNowAndThen();
+    this.#pingPeriodically();
   }
 
   readonly accept = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
@@ -87,12 +87,12 @@ export class Sockets {
       const admitted = await admit();
       if (socket.readyState === WebSocket.OPEN) this.#options.join(connection, admitted);
     } catch (error) {
-      this.#turnAway(socket, error);
+      this.#reject(socket, error);
     }
     socket.resume();
   }
 
-  #turnAway(socket: WebSocket, error: unknown): void {
+  #reject(socket: WebSocket, error: unknown): void {
     const isOurs = error instanceof HoldfastError;
     const isTheirs = isOurs && error.httpStatus < 500;
     if (!isTheirs) this.#context.log.error({ status: 'no client could be let in', error });
@@ -101,7 +101,7 @@ export class Sockets {
   }
 
   /** Pings detect connections that died silently. */
-  #pingNowAndThen(): void {
+  #pingPeriodically(): void {
     this.#timer = this.#context.host.clock.setTimer(limits.pingMs, () => {
       for (const socket of this.#silent) socket.terminate();
       for (const socket of this.#server.clients) {
@@ -109,7 +109,7 @@ export class Sockets {
         this.#silent.add(socket);
         socket.ping();
       }
-      this.#pingNowAndThen();
+      this.#pingPeriodically();
     });
   }
 }

@@ -32,7 +32,7 @@ const Query = z.object({ mode: param(z.string()).default('2pc'), grace_s: param(
 
 const isAdmin = ({ user, isLab }: RouteCaller): boolean => isLab || user?.claims.user_type === 'admin';
 
-/** It watches the registry for as long as the coordinator runs. */
+/** The gate watches the registry for as long as the coordinator runs. */
 let gate: UpgradeGate | undefined;
 
 /** `DELETE /accounts/:id`, which the gateway coordinates. */
@@ -52,7 +52,7 @@ export default defineTransactionRoute({
     const { mode, grace_s: grace } = Query.parse(query);
     if (mode === 'saga') return { transaction: later, input: { userId, by, graceS: graceIn(grace) } };
     if (mode !== '2pc') throw invalid('mode must be 2pc or saga.');
-    // Ignoring it would delete at once what the caller expects to be able to bring back.
+    // Ignoring `grace_s` would delete at once an account that the caller expects to be able to restore.
     if (query.grace_s !== undefined) throw invalid('grace_s needs mode=saga.');
     return { transaction: now, input: { userId, by } };
   },

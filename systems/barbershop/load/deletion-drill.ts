@@ -11,8 +11,8 @@ const views = ['account', 'chat', 'appointment'] as const;
 type View = (typeof views)[number];
 
 /**
- * Customers delete their accounts while their barber watches. Each has a chat and an appointment. That of
- * one customer is upcoming, so that deletion is refused again and again.
+ * Customers delete their accounts while their barber reads their data. Each has a chat and an appointment.
+ * One customer's appointment is upcoming, so every attempt to delete that account is refused.
  */
 export async function startClients({ addressOf, record }: DrillContext): Promise<Clients> {
   const shop = new Shop(addressOf('gateway'));
@@ -83,7 +83,7 @@ export async function startClients({ addressOf, record }: DrillContext): Promise
   };
 }
 
-/** Finds reads that see a part of a user although an earlier read saw a part gone. */
+/** Finds reads that see some of a user's data after an earlier read saw some of it deleted. */
 class History {
   readonly violations = new Set<string>();
   readonly #gone = new Map<number, { readonly view: View; readonly atMs: number }>();

@@ -153,7 +153,7 @@ async function deletesAtOnce({
   await member.hears(`Barbershop : ${notice('confirmed', 10)}`);
   const remove = (key: string) =>
     ask(anna, 'DELETE', `/accounts/${anna.id}`, undefined, { 'idempotency-key': key });
-  // Messages that meet the deletion's locks keep their order.
+  // Messages that wait for the deletion's locks keep their order.
   const refusing = remove('first');
   for (let count = 0; count < 20; count++) {
     member.say(String(count), String(count));

@@ -23,7 +23,7 @@ export function visibilityAcceptance(stage: () => Pick<Stage, 'shop' | 'isLab'>)
   }
 
   it.each(participants)(
-    'shows nothing of a user once %s has committed',
+    'no service shows the data of a user once %s has committed the deletion',
     { timeout: 60_000 },
     async (first) => {
       const [anna, ben] = [await newUser(), await newBarber()];

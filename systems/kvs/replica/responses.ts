@@ -29,10 +29,10 @@ export class Responses {
   send(reply: DirectReply, result: StoreResult): void {
     switch (result.kind) {
       case 'found':
-        this.#carry(reply, 200, `"result":"found","value":${result.value}`, result.token);
+        this.#sendWithToken(reply, 200, `"result":"found","value":${result.value}`, result.token);
         return;
       case 'absent':
-        this.#carry(reply, 404, texts.missing, result.token);
+        this.#sendWithToken(reply, 404, texts.missing, result.token);
         return;
       case 'created':
       case 'replaced':
@@ -55,18 +55,18 @@ export class Responses {
 
   /** `next` is the key after which the next page begins. */
   sendPage(reply: DirectReply, keys: readonly string[], next: string | null, token: string): void {
-    this.#carry(reply, 200, `"keys":${JSON.stringify(keys)},"next":${JSON.stringify(next)}`, token);
+    this.#sendWithToken(reply, 200, `"keys":${JSON.stringify(keys)},"next":${JSON.stringify(next)}`, token);
   }
 
   #written(reply: DirectReply, outcome: Extract<StoreResult, { isReplicated: boolean }>): void {
     const { kind, isReplicated, token } = outcome;
     const result = `"result":"${kind}"`;
-    if (isReplicated) this.#carry(reply, kind === 'created' ? 201 : 200, result, token);
-    else this.#carry(reply, 202, `${result},"replication":"unconfirmed"`, token);
+    if (isReplicated) this.#sendWithToken(reply, kind === 'created' ? 201 : 200, result, token);
+    else this.#sendWithToken(reply, 202, `${result},"replication":"unconfirmed"`, token);
   }
 
   /** A token is base64url, so it needs no escaping. */
-  #carry(reply: DirectReply, status: number, members: string, token: string): void {
+  #sendWithToken(reply: DirectReply, status: number, members: string, token: string): void {
     sendJson(
       reply,
       status,

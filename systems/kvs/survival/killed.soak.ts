@@ -23,9 +23,9 @@ it('no acknowledged write is lost when all replicas are killed 50 times under he
   await load.stop();
   const [slowest = 0] = rates.toSorted((one, other) => one - other);
   const median = rates.toSorted((one, other) => one - other)[rates.length >> 1] ?? 0;
-  const told = [`${writers.acknowledged} writes acknowledged`, `${Math.round(median)}/s before a kill`];
+  const summary = [`${writers.acknowledged} writes acknowledged`, `${Math.round(median)}/s before a kill`];
   console.log(
-    `survival, all replicas killed 50 times: ${told.join(', ')}, at least ${Math.round(slowest)}/s`,
+    `survival, all replicas killed 50 times: ${summary.join(', ')}, at least ${Math.round(slowest)}/s`,
   );
   await load.verify();
   for (const replica of cluster.replicas) expect(await writers.missingAt(replica)).toEqual([]);

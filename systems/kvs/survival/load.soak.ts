@@ -26,10 +26,10 @@ it('2,000 busy connections all get responses, with bounded memory and no lost wr
   await Promise.all(
     cluster.replicas.map((replica) => overload(`http://${replica.address}`, endMs, statuses)),
   );
-  const told = JSON.stringify([...statuses]);
+  const summary = JSON.stringify([...statuses]);
   expect(
     [...statuses.keys()].filter((status) => ![200, 201, 503].includes(status as number)),
-    told,
+    summary,
   ).toEqual([]);
   await steady.everybody();
   await steady.stop();
@@ -37,7 +37,7 @@ it('2,000 busy connections all get responses, with bounded memory and no lost wr
   for (const [index, replica] of cluster.replicas.entries()) {
     const grown = async (): Promise<boolean> =>
       residentMib(replica) < (before[index] as number) + grownMibMax;
-    await until(grown, `${replica.address} has given memory back, ${told}`, limits.waitMs);
+    await until(grown, `${replica.address} has given memory back, ${summary}`, limits.waitMs);
   }
 });
 

@@ -50,8 +50,8 @@ it('no write is lost when links flap for various durations', async () => {
     // Allow extra time for a busy machine.
     expect(performance.now() - pluggedMs).toBeLessThan(backMs + 1_000);
     for (const each of cluster.replicas) {
-      const told = await each.get(`round${round}-${count - 1}`, metadata);
-      expect(told).toMatchObject({ status: 200, body: { value: count - 1 } });
+      const response = await each.get(`round${round}-${count - 1}`, metadata);
+      expect(response).toMatchObject({ status: 200, body: { value: count - 1 } });
     }
   }
 });

@@ -43,13 +43,13 @@ interface Waiting {
 export class Catalog {
   readonly #parts: CatalogParts;
   /** The stock that readers see, which excludes entries that are not durable yet. */
-  readonly #shown: Stock;
+  readonly #visible: Stock;
   /** Durable entries that become visible at the end of this turn. */
   #durable: Entry[] = [];
-  #entered = 0;
-  #shownEntries = 0;
+  #appended = 0;
+  #visibleEntries = 0;
   #waiting: Waiting[] = [];
-  #showing: Timer | undefined;
+  #publishTimer: Timer | undefined;
   #timeout: Timer | undefined;
   #restocking: Timer;
   #snapshotBytes = 0;
@@ -58,7 +58,7 @@ export class Catalog {
 
   constructor(parts: CatalogParts) {
     this.#parts = parts;
-    this.#shown = new Stock(parts.ledger.stock.holdings);
+    this.#visible = new Stock(parts.ledger.stock.holdings);
     this.#restocking = this.#restockLater();
   }
 
@@ -74,64 +74,64 @@ export class Catalog {
 
   /** Applies `pick` to the visible stock, without waiting for the disk. */
   read<Found>(pick: (stock: Stock) => Found, done: (found: Found) => void): void {
-    const found = pick(this.#shown);
+    const found = pick(this.#visible);
     this.#parts.publish([], () => done(found));
   }
 
   /** Flushes pending writes, then closes. Waiting callers get no response. */
   close(done: () => void): void {
     this.#isClosed = true;
-    for (const timer of [this.#restocking, this.#showing, this.#timeout]) timer?.cancel();
+    for (const timer of [this.#restocking, this.#publishTimer, this.#timeout]) timer?.cancel();
     const { journal } = this.#parts;
     if (journal === undefined) done();
     else journal.close(done);
   }
 
   #settle({ verdict, entry }: Decision, done: (result: StockResult) => void): void {
-    if (entry !== undefined && !this.#enter(entry)) {
+    if (entry !== undefined && !this.#append(entry)) {
       const why = this.#parts.journal?.refusing === 'full' ? 'full' : 'busy';
       this.#compactWhenDue();
       done({ kind: 'unwritten', why });
       return;
     }
     const sinceMs = this.#parts.host.clock.nowMs();
-    this.#waiting.push({ after: this.#entered, sinceMs, result: verdict, done });
-    if (this.#shownEntries === this.#entered) this.#showSoon();
+    this.#waiting.push({ after: this.#appended, sinceMs, result: verdict, done });
+    if (this.#visibleEntries === this.#appended) this.#publishSoon();
     else this.#armTimeout();
   }
 
   /** Returns false, with no change, if the journal rejects the entry. */
-  #enter(entry: Entry): boolean {
+  #append(entry: Entry): boolean {
     const { journal, ledger } = this.#parts;
     const durable = (): void => {
       this.#durable.push(entry);
-      this.#showSoon();
+      this.#publishSoon();
     };
     if (journal?.append(encodeEntry(entry), durable) === false) return false;
     ledger.enter(entry);
-    this.#entered++;
+    this.#appended++;
     if (journal === undefined) durable();
     return true;
   }
 
   /** Publishes all entries of one disk write together, at the end of this turn. */
-  #showSoon(): void {
+  #publishSoon(): void {
     if (this.#isClosed) return;
-    this.#showing ??= this.#parts.host.clock.setTimer(0, () => {
-      this.#showing = undefined;
-      this.#show();
+    this.#publishTimer ??= this.#parts.host.clock.setTimer(0, () => {
+      this.#publishTimer = undefined;
+      this.#publish();
     });
   }
 
-  #show(): void {
+  #publish(): void {
     const changed = new Set<string>();
     for (const entry of this.#durable) {
-      this.#shown.enter(entry);
+      this.#visible.enter(entry);
       if ('pieces' in entry && entry.pieces !== undefined) changed.add(entry.pieces.name);
     }
-    this.#shownEntries += this.#durable.length;
+    this.#visibleEntries += this.#durable.length;
     this.#durable = [];
-    const served = this.#waiting.findIndex(({ after }) => after > this.#shownEntries);
+    const served = this.#waiting.findIndex(({ after }) => after > this.#visibleEntries);
     const ready = this.#waiting.splice(0, served < 0 ? this.#waiting.length : served);
     this.#parts.publish([...changed], () => {
       for (const { done, result } of ready) done(result);
@@ -175,7 +175,7 @@ export class Catalog {
     const { host, ledger, restockMs } = this.#parts;
     return host.clock.setTimer(restockMs, () => {
       // Entries that a full disk rejects are retried at the next restock.
-      for (const entry of ledger.restock(limits.fewLeft, limits.fullStock)) this.#enter(entry);
+      for (const entry of ledger.restock(limits.fewLeft, limits.fullStock)) this.#append(entry);
       this.#restocking = this.#restockLater();
     });
   }

@@ -15,7 +15,7 @@ export class LiveCatalog {
   readonly #read: () => Promise<string>;
   readonly #pages = new EventStreams(limits.pageQueueBytesMax);
   /** The last event. It is empty while no page is subscribed. */
-  #shown = '';
+  #lastEvent = '';
   #writtenAtMs = 0;
   #timer: Timer | undefined;
   #dueMs = Number.POSITIVE_INFINITY;
@@ -34,7 +34,7 @@ export class LiveCatalog {
 
   /** Responds with the current catalog, and then with each change. */
   show(page: ServerResponse): void {
-    this.#pages.add(page, this.#shown);
+    this.#pages.add(page, this.#lastEvent);
     page.once('close', () => this.#leave());
     this.#refreshIn(0);
   }
@@ -55,7 +55,7 @@ export class LiveCatalog {
     if (this.#pages.size > 0) return;
     this.#timer?.cancel();
     this.#dueMs = Number.POSITIVE_INFINITY;
-    this.#shown = '';
+    this.#lastEvent = '';
   }
 
   /** A change during a read triggers another one, because the response may not include it. */
@@ -89,10 +89,10 @@ export class LiveCatalog {
 
   #emit(event: string): void {
     const nowMs = this.#clock.nowMs();
-    const hasChanged = event !== this.#shown;
+    const hasChanged = event !== this.#lastEvent;
     // Without a heartbeat a page cannot distinguish an idle stream from a dead connection.
     if (!hasChanged && nowMs - this.#writtenAtMs < limits.pageSilenceMs) return;
-    this.#shown = event;
+    this.#lastEvent = event;
     this.#writtenAtMs = nowMs;
     this.#pages.send(hasChanged ? event : ':\n\n');
   }

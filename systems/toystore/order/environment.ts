@@ -41,7 +41,7 @@ export function readEnvironment(variables: Variables): OrderEnvironment {
   const { id, address } = ownMember(env, members, port);
   const own = must(readAddress(address), 'a checked address');
   const isNamed = env.ORDER_ADDRESSES !== undefined || env[`ORDER_PORT_${id as 1 | 2 | 3}`] !== undefined;
-  // PORT moves this replica, unless its address was given: then a proxy may be in front of it.
+  // PORT overrides the port, unless the address was configured: a proxy may then be in front of it.
   const ownPort = isNamed || !port ? own.port : port;
   const isLocal = /^(127\.|localhost$|::1$)/.test(own.host);
   const folder =

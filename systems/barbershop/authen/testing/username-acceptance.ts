@@ -60,12 +60,12 @@ export function usernameAcceptance(name: string, newPlace: () => Promise<TestPla
       expect([...ids]).toEqual([expect.any(Number)]);
     });
 
-    it('keeps accents apart, and refuses a name that is invisible', async () => {
+    it('treats accented names as distinct, and refuses a name of invisible characters', async () => {
       expect([(await signUp('rene')).status, (await signUp('rené')).status]).toEqual([201, 201]);
       expect((await signUp('\u200b')).body).toEqual({ username: ['This field may not be blank.'] });
     });
 
-    it('signs in every existing account under its own spelling, and adds no further one', async () => {
+    it('existing accounts sign in with their own spelling, and no new spelling can sign up', async () => {
       const ids = await Promise.all(oldSpellings.map(signIn));
       expect([...new Set(ids)]).toEqual(oldSpellings.map(() => expect.any(Number)));
       expect(await signIn('OLGA')).toBeUndefined();

@@ -86,7 +86,7 @@ export class Conversation {
       const messages = [...older, ...this.talk.value.messages];
       this.#change({ messages, hasOlder: older.length === limits.historyCount });
     } catch {
-      // It is requested again if the user keeps looking.
+      // The older messages are requested again if the user keeps scrolling.
     } finally {
       this.#isLoadingOlder = false;
     }

@@ -15,7 +15,7 @@ export type CoordinatorInput =
       readonly key: Key;
       readonly name: string;
       readonly quantity: number;
-      /** The current time. See `Book`. */
+      /** The wall-clock time in microseconds, on which the request id is based. See `Book`. */
       readonly offset: number;
       /** The deadline after which the order is abandoned. */
       readonly untilMs: number;
