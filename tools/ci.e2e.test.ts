@@ -24,7 +24,7 @@ function ciRun(scripts: { check: string; test: string }): { status: number | nul
 }
 
 describe('.ci/run', () => {
-  it('ends with the sum of both tiers', () => {
+  it('prints the total of the quick and e2e test tiers last', () => {
     const { status, lines } = ciRun({ check: 'echo CI=$CI', test: 'echo 3 passed, 0 failed' });
     expect(lines.at(-1)).toBe('13 passed, 0 failed');
     expect(lines).toContain('CI=true');

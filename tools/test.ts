@@ -36,7 +36,7 @@ const outcomes: Outcome[] = [await tests, { passed: 0, failed: 0, remarks: leftO
 const simulated = await simulation;
 if (simulated !== undefined && !interrupted) outcomes.push(simulated);
 if (everything && isE2e && !interrupted) {
-  // These hold real processes to real deadlines, which other tests on the same cores would make them miss.
+  // These tests have real deadlines, which they would miss if other tests shared the cores.
   const solo = ['.solo.', '--maxWorkers=1', '--passWithNoTests', ...leftOut.args];
   outcomes.push(await runVitest(root, solo, { strict }));
 }

@@ -1,5 +1,5 @@
-// Builds one web page: node tools/pages/build.mjs <folder> <base> <out>. A process of its own, on the pinned
-// Node, as the set-up runs on any.
+// Builds one web page: node tools/pages/build.mjs <folder> <base> <out>. It is a separate process so that it
+// runs on the pinned Node, whereas the set-up runs on any Node.
 
 import fs from 'node:fs';
 import path from 'node:path';
@@ -21,13 +21,13 @@ await build({
     outDir,
     emptyOutDir: true,
     reportCompressedSize: false,
-    // The gateway lets pages load nothing that is not a file of theirs.
+    // The gateway's content security policy allows only the page's own files, so nothing is inlined.
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
   },
 });
 
-// Once here, and not by the gateway for everybody who asks.
+// Compress the files once here, so that the gateway need not do it for every request.
 const names = fs.readdirSync(outDir, { recursive: true }).filter((name) => compressed.test(name));
 await Promise.all(
   names.map(async (name) => {

@@ -7,15 +7,15 @@ import { say, Trouble } from './trouble.mjs';
 export async function withLock(whileHeld) {
   fs.mkdirSync(places.cache, { recursive: true });
   const endMs = Date.now() + limits.waitMsMax;
-  let told = false;
+  let hasPrinted = false;
   while (!takeLock()) {
     const holder = currentHolder();
     if (holder === undefined) continue;
     if (Date.now() > endMs) {
       throw new Trouble(`Another set-up (process ${holder}) does not finish: end it, then try again.`);
     }
-    if (!told && holder !== '') say(`Another set-up (process ${holder}) is at work: waiting for it.`);
-    told ||= holder !== '';
+    if (!hasPrinted && holder !== '') say(`Another set-up (process ${holder}) is at work: waiting for it.`);
+    hasPrinted ||= holder !== '';
     await new Promise((resolve) => setTimeout(resolve, limits.waitStepMs));
   }
   const heartbeat = setInterval(() => {

@@ -112,24 +112,24 @@ async function startRegistry(packages: readonly Package[]) {
   const held: (() => void)[] = [];
   const server = http.createServer((request, response) => {
     const [, name, isArchive] = /^\/([a-z-]+)(\.tgz)?$/.exec(request.url ?? '') ?? [];
-    const asked = packages.find(({ manifest }) => manifest.name === name);
-    if (asked === undefined) {
+    const requested = packages.find(({ manifest }) => manifest.name === name);
+    if (requested === undefined) {
       response.writeHead(404).end('{}');
       return;
     }
     if (isArchive === undefined) {
-      const { version } = asked.manifest;
+      const { version } = requested.manifest;
       const dist = { tarball: `${registry.url}/${name}.tgz` };
-      response.end(JSON.stringify({ name, versions: { [version]: { ...asked.manifest, dist } } }));
+      response.end(JSON.stringify({ name, versions: { [version]: { ...requested.manifest, dist } } }));
       return;
     }
-    registry.downloads.push(asked.manifest.name);
-    const answer = (): void => {
+    registry.downloads.push(requested.manifest.name);
+    const respond = (): void => {
       if (mode === `no ${name}`) response.writeHead(500).end();
-      else response.end(asked.archive);
+      else response.end(requested.archive);
     };
-    if (mode === 'hold') held.push(answer);
-    else answer();
+    if (mode === 'hold') held.push(respond);
+    else respond();
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const registry: SmallRegistry = {
@@ -137,7 +137,7 @@ async function startRegistry(packages: readonly Package[]) {
     downloads: [],
     set(next) {
       mode = next;
-      if (next !== 'hold') for (const answer of held.splice(0)) answer();
+      if (next !== 'hold') for (const respond of held.splice(0)) respond();
     },
   };
   return { registry, server };

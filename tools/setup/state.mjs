@@ -22,7 +22,7 @@ export function lockedPackages() {
   }
 }
 
-/** True when node_modules is complete, be it from here or from an `npm ci` or `npm install` run by hand. */
+/** Whether node_modules is complete, after this set-up or a manual `npm ci` or `npm install`. */
 export function isUpToDate() {
   if (!fs.existsSync(path.join(places.modules, nodeCommand))) return false;
   const stamp = expectedStamp();

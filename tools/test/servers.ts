@@ -54,7 +54,7 @@ const servers: readonly NeededServer[] = [
   },
 ];
 
-/** The command that those tests begin with, as root or as the root of a user namespace. */
+/** The `unshare` arguments that create a bridge, as the network namespace tests do. */
 function bridgeOfItsOwn(): string[] {
   const user = process.getuid?.() === 0 ? [] : ['--user', '--map-root-user'];
   return [...user, '--net', 'ip', 'link', 'add', 'sw', 'type', 'bridge'];

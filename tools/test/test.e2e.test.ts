@@ -63,7 +63,7 @@ describe('npm test', () => {
     expect(npmTest(['--e2e']).end).toEqual(['5 passed, 0 failed']);
   });
 
-  it('ends with the sum of tests and scenarios', () => {
+  it('prints the total of tests and scenarios last', () => {
     const { status, end, all } = npmTest();
     expect(end).toEqual(['5 passed, 0 failed']);
     expect(all).toContain('scenario a: fine\nSimulation: 3 passed, 0 failed\n');

@@ -16,7 +16,7 @@ export interface ImportSite {
 
 export type Target =
   | { readonly kind: 'file'; readonly path: string }
-  /** By this package's own name, but not among its exports. */
+  /** The import uses this package's own name, but is not among its exports. */
   | { readonly kind: 'missing' }
   | { readonly kind: 'builtin' }
   | { readonly kind: 'package'; readonly name: string };

@@ -24,7 +24,7 @@ export const ranks: readonly (readonly string[])[] = [
   ['cli', 'entries/main', 'entries/testing', 'entries/client', 'entries/telemetry', 'entries/simulate'],
 ];
 
-/** Places inside a folder of src, besides its own index, where others may enter. */
+/** The subfolders of src that other folders may import, besides each folder's own index. */
 export const subEntries: readonly string[] = [
   'src/entries/main/browser',
   'src/application/api/browser',
@@ -93,7 +93,7 @@ export function isTest(file: string): boolean {
   return /\.(test|fuzz|bench|soak)\.ts$|\/testing\/|^templates\/.*-test\.ts$/.test(file);
 }
 
-/** Clients that put a system under load and judge what it did: a proof that users run themselves. */
+/** Whether the file belongs to a system's load generator, with which users verify a running system. */
 export function isLoad(file: string): boolean {
   return /^systems\/[^/]+\/load\//.test(file);
 }

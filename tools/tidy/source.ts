@@ -5,15 +5,15 @@ import type { Manifest, TextFile } from './files.ts';
 import { type ImportSite, importsOf } from './imports.ts';
 
 /**
- * One file of code, parsed. TypeScript is parsed as Node runs it: types are blanked out, and what remains
- * stands where it stood, so that lines are true and whatever is blank here but not in the text was a type.
+ * A parsed source file. TypeScript is parsed as Node runs it: types are replaced by spaces, so the remaining
+ * code keeps its lines and columns.
  */
 export interface Source extends TextFile {
   /** Empty when the file cannot be parsed. */
   readonly program: Program;
   readonly syntaxError: { readonly line: number; readonly sentence: string } | undefined;
   readonly imports: readonly ImportSite[];
-  /** Comments, and with them the text of types, in which comments cannot be told apart. */
+  /** The comments, and also the text of types, since comments inside a type cannot be separated from it. */
   readonly asides: readonly Aside[];
   /** The text with everything but types blanked out. */
   readonly types: string;

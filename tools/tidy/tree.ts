@@ -12,7 +12,7 @@ export interface Tree {
   readonly manifest: Manifest;
   /** True for any file or folder of the repository, also one whose text is not read. */
   has(path: string): boolean;
-  /** Whether a folder is there, and every folder that is. */
+  /** The paths of all folders. */
   readonly folders: ReadonlySet<string>;
 }
 

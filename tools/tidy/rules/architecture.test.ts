@@ -4,7 +4,7 @@ import { architecture } from './architecture.ts';
 
 const sources = { 'src/foundation/std/index.ts': '', 'src/cli/main.ts': '' };
 
-it('accepts a map that names every folder', () => {
+it('accepts an ARCHITECTURE.md that names every folder', () => {
   const pages = {
     'ARCHITECTURE.md': '`src/foundation` and `src/cli`',
     'src/foundation/README.md': '`std`',

@@ -1,7 +1,7 @@
 import type { Rule } from '../finding.ts';
 import { srcFolderOf } from '../layout.ts';
 
-/** The map is complete: ARCHITECTURE.md names each folder of src, and a group's README each folder in it. */
+/** ARCHITECTURE.md must name each folder of src, and a group's README each folder in that group. */
 export const architecture: Rule = {
   name: 'architecture',
   *check(tree) {

@@ -1,7 +1,7 @@
 import { importRule } from '../import-rule.ts';
 import { isTest, proofFolders, rankOf, srcFolderOf } from '../layout.ts';
 
-/** Imports between the folders of src point one way only. Types count: they tie folders together as well. */
+/** Imports between the folders of src point one way only. Type imports count, since they couple too. */
 export const direction = importRule('direction', ({ from, to }) => {
   const own = srcFolderOf(from);
   if (own === undefined) return undefined;

@@ -4,7 +4,7 @@ import { anchorsIn, linksIn } from '../markdown.ts';
 import type { Tree } from '../tree.ts';
 import { lineAt } from '../walk.ts';
 
-/** Links within the repository lead somewhere: to a file or folder, and to a heading that is there. */
+/** Every link within the repository must lead to an existing file, folder or heading. */
 export const links: Rule = {
   name: 'links',
   *check(tree) {

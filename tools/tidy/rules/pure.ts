@@ -14,7 +14,7 @@ const impure = new Set([
   ...['globalThis', 'require', 'WeakRef', 'FinalizationRegistry'],
 ]);
 
-/** Cores, std, and what a core reaches inside its own folder: the same events give the same effects. */
+/** Cores, std, and the modules that a core imports from its own folder must be deterministic. */
 export const pure: Rule = {
   name: 'pure',
   *check(tree) {

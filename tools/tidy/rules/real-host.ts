@@ -5,7 +5,7 @@ import { isTest, isUnder } from '../layout.ts';
 const folder = 'src/foundation/host/node';
 const composers = ['src/cli', 'tools', 'bench', 'simulations', 'src/verification/simulate'];
 
-/** The real clock, network and disk are chosen where a process is put together, and nowhere else. */
+/** Only code that assembles a process may import the real clock, network and disk. */
 export const realHost = importRule('real-host', ({ from, to }) => {
   if (!isUnder(to, folder) || isUnder(from, folder)) return undefined;
   const isComposer = composers.some((composer) => isUnder(from, composer));
