@@ -47,7 +47,7 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
         const isLast = !isRetryable || attempt === browserLimits.attemptsMax;
         try {
           const response = await request(baseUrl.replace(/\/$/, '') + (api.prefix ?? '') + path, init);
-          // A page sees neither the status nor the location of a redirect.
+          // A browser hides the status (as 0) and the location of a redirect, so the declared status is used.
           if (isLast || response.status !== 502)
             return { ...receivedOf(response), status: response.status || (redirect as number) };
         } catch (cause) {
@@ -64,7 +64,7 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
   return methodsOf(api, { send, pause, urlCheck }) as FetchClient<A>;
 }
 
-/** The text in a URL is unambiguous if the schema names only the type of the value. */
+/** A field survives a URL if its schema names exactly one type, and the value has that type. */
 const urlCheck: Judge['urlCheck'] = (schema) => {
   const { properties } = jsonSchemaOf(schema, 'input') ?? {};
   const isClear = (value: unknown, { type, items }: JsonSchema = {}): boolean =>

@@ -86,7 +86,9 @@ export type Authorizers<A extends Api, Who> = {
   ) => Awaitable<boolean>;
 };
 
-/** `Hidden` are the names in `uses`, which take precedence over the members of an operation's context. */
+/**
+ * The handlers of an API. `Hidden` lists the names in `uses`, which replace context members of the same name.
+ */
 export type Handlers<A extends Api, Context, Tables = AnyTables, Who = User, Hidden = never> = {
   readonly [Name in keyof A['operations']]: (
     input: OutputOf<A['operations'][Name]['input']>,

@@ -101,7 +101,7 @@ it('refuses an input or a signal that JSON would change, and names the field', (
     await expect(saga.start('x'.repeat(300_000))).rejects.toThrow('may have 262144');
   }));
 
-it('runs a step once whatever it returns, and refuses to read what was not stored', () => {
+it('runs a step once even if its result cannot be stored, and throws on reading a lost field', () => {
   const circular = { status: 200, tags: new Set(['a']) };
   circular.self = circular;
   const web = Array.from({ length: 30 }, () => ({}));

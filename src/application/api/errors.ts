@@ -31,7 +31,7 @@ export class ApiError<Reason extends string = string, Data = unknown> extends Ho
   }
 }
 
-/** The schema that has yielded the data of an error that a client received. */
+/** Maps an error that a client received to the schema that has already parsed its data. */
 export const schemasOfReceived = new WeakMap<Error, Schema | undefined>();
 
 /**

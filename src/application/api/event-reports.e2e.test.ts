@@ -51,7 +51,7 @@ it('logs events that expire without a consumer, and those that a forgotten consu
   await till.logged({ level: 'error', error: expect.stringContaining('deleted 2 events') });
 });
 
-it('reports a consumer that is ahead on both sides, in a metric, and to readers of a feed', async () => {
+it('reports lost events in the logs of producer and consumer, in a metric, and to feed readers', async () => {
   const till = await tillWith({ consumers: { sum: { on: Sold, effect() {} } } });
   await till.sell(1, 2);
   await till.all.delivered();
@@ -74,7 +74,7 @@ it('reports a consumer that is ahead on both sides, in a metric, and to readers 
   expect(await read(cursor)).toMatchObject({ ...later, lost: 2 });
 });
 
-it('doubles the pause, logs a dead letter with its error, and reports its metrics', async () => {
+it('doubles the backoff of a failing event, logs its dead letter, and reports metrics', async () => {
   const [thrown, times] = [new Error('no', { cause: 'down' }), []];
   const effect = ({ payload }) => payload.n === 1 && times.push(Date.now()) && Promise.reject(thrown);
   const till = await tillWith({ consumers: { sum: { on: Sold, effect, attemptsMax: 4, backoffMs: 40 } } });
@@ -91,7 +91,7 @@ it('doubles the pause, logs a dead letter with its error, and reports its metric
     await poll(till.metrics).toContain(`holdfast_events_${line}`);
 });
 
-it('stores only the fields of the schema for a script, and validates them again', async () => {
+it('strips unknown fields from an event that a script publishes, and validates it on delivery', async () => {
   const [place, host] = [await newSqlite(), nodeHost({ faultsAllowed: false })];
   const database = await openDatabase(place.place, { host });
   await enablePublishing(database, [Sold], host);

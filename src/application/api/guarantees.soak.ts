@@ -78,7 +78,7 @@ async function disrupt(world, cluster, startShop) {
   losses[1].endMs = Date.now();
   for (const name of ['a', 'b']) await services.start(participant(name));
   await startShop(2);
-  // The producer passes its consumer's position before the consumer is started again.
+  // The wait lets the restored producer publish past the consumer's old position before that restarts.
   await sleep(6_000);
   await services.start(books);
 }
@@ -152,7 +152,7 @@ it.each(seeds)(
     await startShop(1);
     let [count, isOver] = [0, false];
     const clients = Array.from({ length: 6 }, async () => {
-      // A client is told nothing while its instance or the database is down.
+      // A request fails without a recorded outcome while its instance or the database is down.
       while (!isOver) await Promise.all([act(world, count++).catch(() => {}), sleep(100)]);
     });
     await disrupt(world, cluster, startShop).finally(() => {

@@ -116,7 +116,7 @@ describe.each([
     await expect(app.client(api).put({ id }, options)).rejects.toMatchObject(error);
   });
 
-  it('passes on a whole user without authenticate, and refuses one that would change', async () => {
+  it('passes all fields of a user on, skips authenticate, and refuses a field that is not JSON', async () => {
     const { me } = app.client(api);
     expect(await me(undefined, { ...options, user: { id: 9, role: 'guest' } })).toEqual({
       id: 9,
@@ -171,7 +171,7 @@ it('refuses a cross-origin write with a cookie, and a user header without the ke
   expect(seen.splice(0)).toEqual(['add 1']);
 });
 
-it('counts a header that middleware has set towards responseHeaders', async () => {
+it('accepts a header set by middleware as one that responseHeaders requires', async () => {
   const Limited = defineApi('limited', { go: { responseHeaders: z.object({ 'x-left': z.int() }) } });
   const count = ({ response }, next) => {
     response.header('x-left', 9);

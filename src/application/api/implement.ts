@@ -91,7 +91,7 @@ export interface Implementation<
   >;
   /** Formats the body of every error response, except for typed clients. */
   readonly errorBody?: ((error: ApiErrorResponse) => unknown) | undefined;
-  // NoInfer around the whole would hide what the options above have added to the context.
+  // One NoInfer around all of `Handlers` would hide what the options above add to the context.
   readonly handlers: Handlers<
     NoInfer<A>,
     NoInfer<Scope<Uses, Tables, Env, Sagas, State> & A1 & A2 & A3 & A4>,

@@ -5,7 +5,9 @@ import { CallContext } from '../../network/calls/serving/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { limits } from './limits.ts';
 
-/** Wakes handlers on all instances of a service. A notification has no data: it says to look again. */
+/**
+ * Wakes handlers on all instances of a service. A notification has no data, so watchers reread their state.
+ */
 export interface Notifications {
   /** Wakes the watchers of a topic. Call it after the change has been committed. */
   notify(topic: string): void;
@@ -112,11 +114,11 @@ export class Notifier {
   #discover(): void {
     const { name, discovery } = this.#context;
     this.#unwatch ??= discovery.watch(name, (view) => {
-      if (view.status === 'known') this.#meet(view.instances);
+      if (view.status === 'known') this.#updatePeers(view.instances);
     });
   }
 
-  #meet(instances: readonly Instance[]): void {
+  #updatePeers(instances: readonly Instance[]): void {
     const listed = new Map(instances.map((each) => [`${each.id} ${each.incarnation}`, each]));
     const gone = [...this.#peers].filter(([key]) => !listed.has(key));
     const added = [...listed].filter(([key]) => !this.#peers.has(key));

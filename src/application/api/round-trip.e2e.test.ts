@@ -161,7 +161,7 @@ describe.each([
       expect(await find(input, options)).toEqual(input);
   });
 
-  it('has a date as a string in an output and its replay, and a transform applied once', async () => {
+  it('returns a date as a string, also in a replay, and applies a transform only once', async () => {
     const { pay } = app.client(Notes);
     for (const _ of [1, 2]) expect(await pay({ cents: 1, at }, options)).toEqual({ at: at.toISOString() });
     const { error } = await app.client(Front).pay.result(undefined, options);
@@ -207,7 +207,7 @@ it('a path parameter cannot reach a route outside the contract', async () => {
   expect(ran).toEqual(['one']);
 });
 
-it('sends the fields of an entity that has methods', async () => {
+it('sends a class instance with methods as its fields', async () => {
   const a = new (class {
     cents = 1;
     format() {}
@@ -215,7 +215,7 @@ it('sends the fields of an entity that has methods', async () => {
   expect(await app.client(Notes).any({ a })).toEqual({ a: { cents: 1 } });
 });
 
-it('ignores exact fields that contradict the path', async () => {
+it('ignores a field of the _json parameter that contradicts the path', async () => {
   const Users = defineApi('users', {
     get: { http: 'GET /users/:id', input: z.object({ id: z.string() }), output: z.string() },
   });

@@ -130,7 +130,7 @@ it('ends a waiting stream with the reason of its signal', async () => {
   await expect(next).rejects.toThrow('Enough.');
 });
 
-it('continues after a drain with a cursor, and reports the break without one', async () => {
+it('resumes a stream with a cursor after a drain, and fails a stream without one', async () => {
   await using own = await startServices([media], { env });
   const [resumed, plain] = [own.client(Media).count({ mode: 'wait' }), own.client(Media).watch()];
   await Promise.all([resumed.next(), plain.next()]);
@@ -147,7 +147,7 @@ it('wakes the watchers of every instance, once the transaction has committed', s
   for (const each of watchers) for await (const count of each) if (count === 1) break;
 });
 
-it('hands an upload over while it arrives, and bounds its size and type', async () => {
+it('streams an upload to the handler as it arrives, and limits its size and type', async () => {
   const put = async (mode, body, type = 'text/plain') => {
     const response = await request(`/files?mode=${mode}`, {
       method: 'POST',

@@ -14,7 +14,7 @@ export const textOf = (value: unknown): string =>
 /** Reads the fields of a URL as the types that the schema names: once for each branch of a union. */
 export type UrlReader = (texts: Readonly<Record<string, Text>>) => Record<string, unknown>[];
 
-/** `isPartial`: the other fields are in the body. */
+/** Creates the reader of a URL's fields. `isPartial` means that the remaining fields are in the body. */
 export function urlReader(schema: Schema, isPartial: boolean): UrlReader {
   const root = jsonSchemaOf(schema, 'input') ?? {};
   const branches = choicesOf(root, root).map(({ properties = {}, required = [], additionalProperties }) => {
@@ -63,7 +63,7 @@ function parse(text: string, types: readonly string[]): unknown {
   }
 }
 
-/** Whether a query writes the empty list of this field as `name=`. Otherwise that is one empty string. */
+/** Whether `name=` in a query stands for an empty list. Otherwise it is a list of one empty string. */
 export function hasEmptyForm(schema: JsonSchema, root: JsonSchema): boolean {
   const empty = converter(schema, root)('');
   return Array.isArray(empty) && empty.length === 0;

@@ -15,7 +15,7 @@ export function pauseMsAfter(
 }
 
 /**
- * Returns how long the thrower of `error` was asked to wait, or 0. It reads `retryAfterMs`, and the header
+ * Returns the delay before a retry that `error` requests, or 0. It reads `retryAfterMs`, and the header
  * Retry-After (RFC 9110, 10.2.3) of a thrown response, of `error.response` and of the error's causes.
  */
 export function retryAfterMsOf(error: unknown, wallMs: number): number {

@@ -37,11 +37,11 @@ export class Batcher<Row extends { readonly id: string }> {
 
   async #flush(): Promise<void> {
     const batch = this.#queue.splice(0, batchLengthMax);
-    // Of two writes to one row the first is tried, and the second loses as it would against another process.
+    // Of two writes to one row only the first is sent. The second is reported as a lost conflict.
     const first = new Map<string, Row>();
     for (const { row } of batch) if (!first.has(row.id)) first.set(row.id, row);
     try {
-      // One order for all instances avoids deadlocks.
+      // All instances write rows in the order of their ids, which avoids deadlocks.
       const written = await this.#write([...first.values()].sort((a, b) => (a.id < b.id ? -1 : 1)));
       for (const { row, resolve } of batch) resolve(first.get(row.id) === row && written.has(row.id));
     } catch (error) {

@@ -34,7 +34,7 @@ export function eventEndpoints({ service, producer, status }: Parts, context: Se
       return { count };
     });
   const readers = { names: context.allowed?.events ?? everyService, option: 'allow.events' };
-  // Another service needs only the head of the log. Dead letters hold the events of third services.
+  // Other services get no consumer status, because dead letters contain the events of third services.
   const statusFor = async (request: EndpointRequest): Promise<EventsStatus> => ({
     ...(await status()),
     ...(![undefined, service, operatorIdentity].includes(callerOf(request)) && { consumers: [] }),

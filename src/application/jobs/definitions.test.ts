@@ -63,4 +63,4 @@ it.each([
   [{ headers: new Headers({ 'retry-after': 'Thu, 01 Jan 1970 00:01:00 GMT' }) }, 60_000],
   [{ headers: { 'retry-after': 'soon' } }, 0],
   [null, 0],
-])('reads the wait that %j asks for', (error, ms) => expect(retryAfterMsOf(error, 0)).toBe(ms));
+])('reads the retry delay from the error %j', (error, ms) => expect(retryAfterMsOf(error, 0)).toBe(ms));

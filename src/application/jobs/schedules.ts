@@ -1,9 +1,10 @@
 /**
- * A schedule's row holds its next due time. An instance locks the row, moves that time on and adds the run as
+ * A schedule's row holds its next due time. An instance locks the row, advances that time and adds the run as
  * a job in one transaction, so each due time fires once without a leader.
  *
- * The instance that started last sets the due times. One that has others contests the row whenever its own
- * time comes, and takes it back unless an instance that has the stored times clears that mark.
+ * The instance that started last stores its schedule. An instance with a different schedule marks the row as
+ * contested whenever its own schedule is due, and then stores that schedule unless an instance with the
+ * stored one clears the mark.
  */
 import type { ServiceContext } from '../service/index.ts';
 import { type DueTimes, dueTimesOf, lastDueTime } from './due-times.ts';
@@ -107,9 +108,9 @@ export class Schedules {
       dueMs = catchUp === 'none' && isMissed ? times.after(lastMs) : lastMs;
       if (dueMs > firstMs) warning = `Due times since ${new Date(firstMs).toJSON()} were missed.`;
     }
-    const room = await this.#room(query, entry);
+    const runsAllowed = await this.#runsAllowed(query, entry);
     const runs: number[] = [];
-    for (; dueMs <= nowMs && runs.length < room; dueMs = times.after(dueMs)) runs.push(dueMs);
+    for (; dueMs <= nowMs && runs.length < runsAllowed; dueMs = times.after(dueMs)) runs.push(dueMs);
     if (dueMs <= nowMs && (catchUp !== 'all' || overlap === 'skip')) {
       warning = `Earlier runs had not finished at ${new Date(dueMs).toJSON()}.`;
       dueMs = times.after(nowMs);
@@ -141,13 +142,13 @@ export class Schedules {
   /** The first due time that has not fired. Changed times apply from `fromMs` at the latest. */
   #firstMs(entry: Entry, { schedule, next, fired }: QueueRow, fromMs: number): number {
     if (schedule === entry.times.text && next !== null) return next;
-    // A time far ahead was fired by a wrong clock, and must not stop the schedule.
+    // A `fired` time far in the future comes from a wrong clock, and must not stop the schedule.
     const firedMs = Math.min(fired ?? 0, this.#nowMs() + limits.missedAfterMs);
     return entry.times.after(Math.max(firedMs, Math.min(fromMs, next ?? Infinity) - 1));
   }
 
   /** How many runs may be added. A run that waits for a retry does not block others. */
-  async #room(query: Query, { name, overlap }: Entry): Promise<number> {
+  async #runsAllowed(query: Query, { name, overlap }: Entry): Promise<number> {
     const counts = ['ready', 'suspect', 'running'].map(
       (state) => `(SELECT count(*) FROM ${inState(state)})`,
     );

@@ -20,7 +20,7 @@ export interface JobRow {
   readonly payload: string;
   readonly trace: string | null;
   readonly created: number;
-  /** Failed attempts, and the attempts since then that have lost their lease. */
+  /** `attempts` counts failed attempts, and `interruptions` the leases lost since the last of them. */
   readonly attempts: number;
   readonly interruptions: number;
   /** The member that holds the lease while the job is running. */
@@ -49,7 +49,8 @@ export function migrationsFor(isSqlite: boolean): Migrations {
       index('dead', 'name, id'),
       `CREATE UNIQUE INDEX holdfast_jobs_key ON holdfast_jobs (service, name, key, slot)
         WHERE key IS NOT NULL`,
-      // A queue's row is the lock of its limits. `starts` counts for its rate; the rest is for a schedule.
+      // Claims lock a queue's row to enforce its limits. `starts` is its rate window; the rest is for
+      // schedules.
       `CREATE TABLE holdfast_job_queues (${queue}, starts TEXT NOT NULL DEFAULT '[]', schedule TEXT,
         next BIGINT, PRIMARY KEY (service, name))`,
       `CREATE TABLE holdfast_job_members (service TEXT NOT NULL, member TEXT NOT NULL, beat BIGINT NOT NULL,

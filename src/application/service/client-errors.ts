@@ -54,7 +54,7 @@ export class ClientErrors {
       socket.destroy();
       return;
     }
-    // node:http keeps the response that is being written there; its own handler looks there too.
+    // node:http keeps the response in progress in `_httpMessage`, which its own error handler reads too.
     const response = (socket as Socket & { _httpMessage?: ServerResponse | null })._httpMessage;
     if (response === undefined || response === null) {
       this.refuse(socket, this.#responseTo(error, socket));

@@ -23,7 +23,7 @@ export class ConnectionUse {
   quietBytes = 0;
   /** HTTP/2 ends a connection in its own way. */
   isHttp2 = false;
-  /** A front has handed the connection to the app for one request. */
+  /** An `HttpFront` has handed the connection to the Fastify app for one request. */
   isLent = false;
   timer: Timer | undefined;
 
@@ -145,7 +145,7 @@ export class Connections {
 
   #after(delayMs: number, socket: UsedSocket, mine: ConnectionUse): void {
     mine.timer?.cancel();
-    // What has arrived while this process was busy is read before the check that follows.
+    // Input that arrived while this process was busy is read before the idle check.
     const look = (): void => void setImmediate(() => this.#closeIfQuiet(socket, mine));
     mine.timer = this.#options.clock.setTimer(delayMs, look);
   }

@@ -29,7 +29,7 @@ export function countedResponses(
   class Response extends ServerResponse {
     readonly number: number;
 
-    // node:http makes one for each request it has read, in their order.
+    // node:http creates one response for each request that it has read, in request order.
     constructor(...args: ConstructorParameters<typeof http.ServerResponse>) {
       super(...args);
       const use = connections.useOf(args[0].socket);

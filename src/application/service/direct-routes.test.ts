@@ -53,13 +53,13 @@ it.each([
     'a compressed body',
     `${head}Content-Encoding: gzip\r\nContent-Length: 21\r\n\r\n${gzipSync('1').toString('latin1')}`,
   ],
-])('leaves %s to the app', async (_, text) => {
+])('passes %s to the Fastify app instead of serving it directly', async (_, text) => {
   const connection = (await (await start()).connect()).send('PUT', '/notes/first');
   expect(await next(connection)).toMatchObject({ by: 'direct' });
   expect(await next(connection.write(Buffer.from(text, 'latin1')))).toEqual({ by: 'app', id: 'a' });
 });
 
-it('leaves a body that never ends to the timeout of the app', async () => {
+it('passes a request with an incomplete body to the Fastify app, which responds 408', async () => {
   const { connect } = await start({ requestTimeoutMs: 100, headersTimeoutMs: 100, timeoutCheckMs: 20 });
   const connection = (await connect()).write(`${head}Content-Length: 2\r\n\r\n1`);
   expect((await connection.answer()).status).toBe(408);

@@ -44,7 +44,7 @@ export async function drainService(parts: DrainParts, timeoutMs?: number): Promi
   listener.startDraining();
   parts.setState('draining');
   log.info('draining', { under_way: inFlight(parts) });
-  // An orphan skips the notice period and spends its time on the requests in flight.
+  // An orphaned process skips the notice period and spends its time on the requests in flight.
   const isOrphan = timeoutMs !== undefined;
   const delay = parts.delayMs > 0 && !isOrphan ? after(clock, parts.delayMs) : undefined;
   if (registry.isAnnounced && !isOrphan) {
@@ -93,7 +93,7 @@ async function finished({ intake, grpc }: DrainParts, closed: Promise<unknown>):
   if (grpc !== undefined) await new Promise<void>((resolve) => grpc.whenIdle(resolve));
 }
 
-/** One part that fails to end must not keep the others from it. */
+/** A failure to stop one part must not prevent stopping the others. */
 async function attempt(log: Logger, work: Promise<boolean>): Promise<void> {
   try {
     if (!(await work)) log.warn('cut off', { error: 'The service did not close in time.' });

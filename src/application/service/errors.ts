@@ -7,7 +7,7 @@ export interface ErrorResponse {
   /** HTTP status. */
   readonly status: number;
   readonly code: ErrorCode;
-  /** One sentence: what is wrong, what to do. */
+  /** One sentence that says what is wrong and what to do. */
   readonly message: string;
   readonly retryAfterS?: number | undefined;
   /** The methods a path does have, for status 405. */

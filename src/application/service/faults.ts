@@ -6,8 +6,9 @@ import { internalPrefix } from './health.ts';
 const faultsPath = `${internalPrefix}faults`;
 
 /**
- * What drills use: GET lists the faults, POST injects one (201 with its id), DELETE heals one (`?id=`) or
- * all. Internal, and refused where faults are not allowed. It responds while the process is paused.
+ * The routes of fault drills: GET lists the faults, POST injects one (201 with its id), and DELETE heals one
+ * (`?id=`) or all. They are internal, are refused where faults are not allowed, and work during a pause
+ * fault.
  */
 export function addFaultRoutes(
   app: FastifyInstance,
@@ -48,7 +49,7 @@ export class PauseGate {
     this.#unsubscribe = faults.onChange(() => this.#release());
   }
 
-  /** With no fault at all this is one boolean. */
+  /** Without any fault, this check reads only one boolean. */
   get isShut(): boolean {
     return this.#faults.any && this.#faults.paused();
   }

@@ -18,9 +18,9 @@ import type {
 import { tooBusy } from './intake.ts';
 import type { Serving } from './serving.ts';
 
-/** @internal Takes a call to pass it on, with the bytes of its messages as they come. */
+/** @internal Forwards a gRPC call, streaming the bytes of its messages without parsing them. */
 export type ForwardGrpc = ((call: ServerCall) => void) & {
-  /** Whether it has a route for a path. If it has none for reflection, the server describes itself. */
+  /** Whether the proxy has a route for a path. Without a route for reflection, the server serves its own. */
   readonly routes?: ((path: string) => boolean) | undefined;
 };
 

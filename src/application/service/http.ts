@@ -81,7 +81,7 @@ function noteRoutes(app: FastifyInstance): void {
   });
 }
 
-/** 404, or 405 with the methods the path does have. Their bodies are not read. */
+/** Responds 404, or 405 with the methods that the path supports, without reading the request body. */
 function handleUnknownRoutes(app: FastifyInstance, errors: ErrorResponder): void {
   const allowed = new AllowedMethods();
   app.addHook('onRoute', ({ method, url }) => allowed.add(method, url));

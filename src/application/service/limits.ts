@@ -6,7 +6,7 @@ export const limits = {
   requestsInFlightMax: 4_096,
   /** Pipelined requests of one HTTP/1.1 connection without a response; one more closes it. */
   pipelinedMax: 100,
-  /** The Retry-After of that 503. */
+  /** The Retry-After of the 503 for exceeding `requestsInFlightMax`. */
   retryAfterS: 1,
   /** A handler whose caller has left counts as in flight until it ends, at most this long. */
   abandonedKeptMs: 30_000,
@@ -40,13 +40,15 @@ export const limits = {
 
   /** How long to wait for the registry to record that the service is draining. */
   drainToldMs: 1_000,
-  /** The delay between that and closing the port, in which callers move their traffic elsewhere. */
+  /**
+   * The delay between registering as draining and closing the port, so that callers can move their traffic.
+   */
   drainNoticeMs: 250,
   /**
    * A connection idle for this long is closed. One used ten times a second gets `Connection: close` first.
    */
   drainQuietMs: 100,
-  /** The port closes after a turn of the event loop shorter than this, or after so many turns. */
+  /** The port closes after an event-loop turn shorter than this, or after `closeTurnsMax` turns. */
   closeTurnMs: 0.02,
   closeTurnsMax: 200,
   /** How long requests in flight may take to finish. */

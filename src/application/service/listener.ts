@@ -52,8 +52,8 @@ export class PortListener {
   #acceptDirect: ((socket: Socket, bytes: Buffer) => void) | undefined;
   #acceptWebSocket: AcceptWebSocket | undefined;
   /** Connections whose protocol is not known yet. */
-  #unsorted = 0;
-  #sorted: (() => void)[] = [];
+  #undetectedCount = 0;
+  #detectionWaiters: (() => void)[] = [];
 
   constructor(options: ListenerOptions) {
     this.#options = options;
@@ -84,7 +84,7 @@ export class PortListener {
       },
       (request, response) => {
         const { read, responses, last } = connections.useOf(request.socket) ?? neverUsed;
-        // A 30-byte request holds a hundred times as much memory until its response is read.
+        // Each pipelined request holds about a hundred times its size in memory until its response is read.
         if (read - responses > limits.pipelinedMax) request.socket.destroy();
         // After `Connection: close` the client may resend the request elsewhere, so it must not run here.
         else if (read <= last) onRequest(request, response);
@@ -105,7 +105,7 @@ export class PortListener {
     const accept = must(this.server.listeners('connection')[0], "node:http's connection listener");
     this.#acceptHttp1 = accept as (socket: Socket) => void;
     this.server.removeAllListeners('connection');
-    this.server.on('connection', (socket: Socket) => this.#sort(socket, tls));
+    this.server.on('connection', (socket: Socket) => this.#detectProtocol(socket, tls));
     tls?.observe(this.server);
   }
 
@@ -184,13 +184,16 @@ export class PortListener {
     this.server.close();
     this.#second?.close();
     this.#connections.closeQuiet(quietMs);
-    await Promise.all([this.#connections.whenEmpty(), this.#front?.close(quietMs, this.#allAreSorted())]);
+    await Promise.all([
+      this.#connections.whenEmpty(),
+      this.#front?.close(quietMs, this.#whenAllDetected()),
+    ]);
   }
 
-  /** Resolves when the first bytes of every connection have come, or it is closed. */
-  #allAreSorted(): Promise<void> {
-    if (this.#unsorted === 0) return Promise.resolve();
-    return new Promise((resolve) => this.#sorted.push(resolve));
+  /** Resolves when every connection has sent enough bytes to identify its protocol, or has closed. */
+  #whenAllDetected(): Promise<void> {
+    if (this.#undetectedCount === 0) return Promise.resolve();
+    return new Promise((resolve) => this.#detectionWaiters.push(resolve));
   }
 
   /** Cuts off every connection that is left. */
@@ -215,9 +218,9 @@ export class PortListener {
   }
 
   /** `tls` is undefined for a connection that is already decrypted. */
-  #sort(socket: Socket, tls: PortTls | undefined): void {
+  #detectProtocol(socket: Socket, tls: PortTls | undefined): void {
     this.#connections.add(socket);
-    this.#unsorted += 1;
+    this.#undetectedCount += 1;
     const starts = this.#ownProtocol === undefined ? [preface] : [preface, this.#ownProtocol.magic];
     const needsMore = (bytes: Buffer): boolean =>
       tls?.needsMore(bytes) ||
@@ -225,23 +228,23 @@ export class PortListener {
     new FirstBytes(socket, needsMore, this.#options, (bytes) => {
       if (bytes !== undefined && tls?.isHello(bytes) && !this.#options.clientErrors.isClosing(socket)) {
         tls.accept(socket, bytes, (secure) => {
-          if (secure !== undefined) this.#sort(secure, undefined);
+          if (secure !== undefined) this.#detectProtocol(secure, undefined);
           this.#connections.release(socket);
-          this.#onSorted();
+          this.#onDetected();
         });
         return;
       }
-      if (bytes !== undefined) this.#handOn(socket, bytes);
-      this.#onSorted();
+      if (bytes !== undefined) this.#dispatch(socket, bytes);
+      this.#onDetected();
     });
   }
 
-  #onSorted(): void {
-    this.#unsorted -= 1;
-    if (this.#unsorted === 0) for (const done of this.#sorted.splice(0)) done();
+  #onDetected(): void {
+    this.#undetectedCount -= 1;
+    if (this.#undetectedCount === 0) for (const done of this.#detectionWaiters.splice(0)) done();
   }
 
-  #handOn(socket: Socket, bytes: Buffer): void {
+  #dispatch(socket: Socket, bytes: Buffer): void {
     const { http2, clientErrors } = this.#options;
     if (clientErrors.isClosing(socket)) {
       socket.resume();

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, type Server } from 'node:net';
 import { HoldfastError } from '../../foundation/std/index.ts';
 
-/** Listens and returns the port, a free one for 0. Throws `failed_precondition` with what to do about it. */
+/** Listens and returns the port, which is a free one for 0. Throws `failed_precondition` with a remedy. */
 export async function openPort(
   server: Server,
   place: { readonly host: string; readonly port: number; readonly reusePort?: boolean | undefined },

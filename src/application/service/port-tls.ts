@@ -22,8 +22,9 @@ const recordHeaderBytes = 5;
 const recordBytesMax = 16_384;
 
 /**
- * What a connection may use. member: everything. client: a public service's own routes. probe: `/health` and
- * `/ready` over HTTP/1.1. Without mutual TLS, the cluster key alone guards the platform's endpoints.
+ * What a connection may use: `member` everything, `client` the routes of a public service, and `probe` only
+ * `/health` and `/ready` over HTTP/1.1. Without mutual TLS, the cluster key alone guards the platform's
+ * endpoints.
  */
 export type Access = 'member' | 'client' | 'probe';
 
@@ -99,7 +100,7 @@ export class PortTls {
     if (this.#forMembers !== undefined) {
       return this.#forClients === undefined || isEncrypted(socket) ? 'client' : 'probe';
     }
-    // The CLI, which has no certificate then, connects from this machine.
+    // Without mutual TLS the CLI has no certificate, so plaintext is allowed from this machine.
     const isLocal = isLoopback(socket.remoteAddress?.replace('::ffff:', '') ?? '');
     return isEncrypted(socket) || isLocal ? 'member' : 'probe';
   }

@@ -46,8 +46,8 @@ export class RegistrySide {
   }
 
   /**
-   * Loads the client. A service that only registers, at the default address, may well run without a registry:
-   * then `announce` loads it once one listens there.
+   * Loads the registry client. If the service only registers, and at the default address, there may be no
+   * registry. In that case `announce` loads the client once a registry listens there.
    */
   async open({ isNeededNow }: { readonly isNeededNow: boolean }): Promise<void> {
     const { registries, clusterKey: key, variables } = this.#env;
@@ -172,8 +172,8 @@ function parseAddress(service: string, address: string): Instance {
 }
 
 /**
- * Returns the host to register. For a wildcard address that is loopback if the registry is on this machine
- * too. @internal
+ * Returns the host to register. A wildcard address becomes loopback if all registries are on this machine,
+ * and the host name otherwise. @internal
  */
 export function announcedHost({ host, advertiseHost, registries }: ServiceEnvironment): string {
   if (advertiseHost !== undefined) return advertiseHost;

@@ -112,7 +112,7 @@ it("distinguishes the 404 of a foreign program from the service's own 404", asyn
   expect(new Set(ejected)).toEqual(new Set(['payments-0']));
 });
 
-it('refuses a gRPC call unexecuted, and moves a stream with its first message', async () => {
+it('refuses a misdirected gRPC call unexecuted, and retries a stream on another instance', async () => {
   const [mail, payments] = [await start('mail'), await start('payments')];
   const alone = grpcClient(Health, callsTo(mail).calls.transport('payments'));
   await expect(alone.check({}, { timeoutMs })).rejects.toMatchObject({ mayHaveExecuted: false });
@@ -139,7 +139,7 @@ it('serves a request whose target-service header a proxy copied from its own req
   );
 });
 
-it('uses the link of the process that is registered', async () => {
+it('uses a link when the process at the address is the registered incarnation', async () => {
   const { calls } = callsTo(await start('payments'));
   const request = { ...post, path: '/link-only', link: { route: 'POST /link-only' } };
   await expect
@@ -147,7 +147,7 @@ it('uses the link of the process that is registered', async () => {
     .toBe(200);
 });
 
-it('serves requests for the name of the command that runs it', async () => {
+it('accepts requests addressed to the name in HOLDFAST_SERVICE', async () => {
   const service = await startService(
     { name: 'mailer', http: (app) => void app.post('/run', () => 1) },
     { host, env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent', HOLDFAST_SERVICE: 'payments' } },

@@ -10,19 +10,19 @@ import { startService } from './start.ts';
 export type RunOptions = Omit<StartOptions, 'env' | 'log' | 'onState' | 'onBug'>;
 
 /**
- * Runs a service as this process, from here to its end: for a `main.ts`, which does nothing after it.
- * - SIGTERM, SIGINT, SIGHUP: drain, exit 0. A second one: exit 1 at once.
- * - Its parent is gone (the channel that `holdfast up` holds has closed): drain within a second, exit 0.
- * - A bug (an uncaught error, an unhandled rejection, a broken assertion): a FATAL line, exit 1.
- * - It cannot start: one clear line, exit 1.
- * - Started by `holdfast db`: reports on its database or migrates it, without serving, and exits.
+ * Runs a service until the process exits. It is the last call of a `main.ts`.
+ * - On SIGTERM, SIGINT or SIGHUP it drains and exits with 0. A second signal exits with 1 at once.
+ * - If its parent is gone (the IPC channel closes), it drains within a second and exits with 0.
+ * - On a bug (an uncaught error, an unhandled rejection, a failed assertion) it logs FATAL and exits with 1.
+ * - If it cannot start, it logs one clear line and exits with 1.
+ * - Under `holdfast db` it reports on its database or migrates it, without serving, and exits.
  */
 export async function runService(definition: ServiceDefinition, options: RunOptions): Promise<void> {
   const command = process.env.HOLDFAST_DATABASE_COMMAND;
   if (command)
     return (await import('./database-command.ts')).runDatabaseCommand(command, definition, options.host);
-  const life = new ProcessLifecycle(definition, options);
-  await life.start();
+  const lifecycle = new ProcessLifecycle(definition, options);
+  await lifecycle.start();
 }
 
 class ProcessLifecycle {

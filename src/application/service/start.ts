@@ -38,9 +38,8 @@ import { ServiceTelemetry } from './telemetry/telemetry.ts';
 import { readVariables } from './variables.ts';
 
 /**
- * Starts a service inside this process and resolves when it listens and is ready. Throws a
- * HoldfastError when the environment is wrong (`invalid_argument`) or the port cannot be had
- * (`failed_precondition`).
+ * Starts a service inside this process, and resolves when it listens and is ready. Throws a HoldfastError if
+ * the environment is invalid (`invalid_argument`) or the port is unavailable (`failed_precondition`).
  */
 export async function startService(
   definition: ServiceDefinition,
@@ -75,7 +74,7 @@ class Service implements RunningService {
   readonly #clientErrors: ClientErrors;
   readonly #telemetry: ServiceTelemetry;
   readonly #database = new ServiceDatabase();
-  readonly #enders: (() => void)[] = [];
+  readonly #drainCallbacks: (() => void)[] = [];
   readonly #tls: PortTls | undefined;
   #listener: PortListener | undefined;
   #app: FastifyInstance | undefined;
@@ -168,7 +167,7 @@ class Service implements RunningService {
       { host: announcedHost(this.#env), port: this.#port },
       this.#registry.incarnation,
     );
-    // A front writes its own responses, which do not repeat the addressee.
+    // An `HttpFront` writes its own responses, which do not echo the header that names the target service.
     this.#registry.metadata = this.#listener?.hasFront
       ? this.metadata
       : { ...this.metadata, ...addresseeMetadata(this.name) };
@@ -221,7 +220,7 @@ class Service implements RunningService {
       requireKey,
       requireCaller: (...services) => keyGuard(this.#env.clusterKey, services),
       allowed: this.#definition.allow,
-      onDrain: (end) => this.#enders.push(end),
+      onDrain: (end) => this.#drainCallbacks.push(end),
       acceptConnections: (magic, accept) =>
         this.#acceptConnections(magic, this.#definition.allow?.connections, accept),
       acceptWebSockets: (accept) =>
@@ -255,13 +254,13 @@ class Service implements RunningService {
   }
 
   async #serveOverLink(endpoints: readonly Endpoint[]): Promise<void> {
-    // The deliberate bugs are Fastify hooks.
+    // Links would bypass the deliberate bugs of `--break`, which are Fastify hooks.
     if (this.#env.broken !== undefined) return;
     const { LinkEndpoints } = await import('./link-endpoints.ts');
     const served = new LinkEndpoints(endpoints, { ...this.#serving, clusterKey: this.#env.clusterKey });
     this.#linkEndpoints = served;
     this.#acceptConnections(served.magic, everyService, served.accept.bind(served));
-    this.#enders.push(() => served.drain());
+    this.#drainCallbacks.push(() => served.drain());
   }
 
   async #serveDirectly(routes: readonly DirectRoute[]): Promise<void> {
@@ -375,7 +374,7 @@ class Service implements RunningService {
       app: this.#app as FastifyInstance,
       linkEndpoints: this.#linkEndpoints,
       calls: this.#outbound.calls,
-      enders: this.#enders,
+      enders: this.#drainCallbacks,
       setState: (state) => this.#setState(state),
     };
   }

@@ -4,9 +4,8 @@ import { isAuthority } from '../../foundation/std/index.ts';
 const slash = 0x2f;
 
 /**
- * Brings a request target in absolute form (`GET http://host/path`) into origin form, as every server must
- * be able to read it; its authority replaces what Host says (RFC 9112, 3.2.2). False for a target that has
- * neither form.
+ * Converts a request target in absolute form (`GET http://host/path`), which every server must accept, to
+ * origin form. Its authority replaces the Host header (RFC 9112, 3.2.2). Returns false for any other form.
  */
 export function toOriginForm(request: IncomingMessage): boolean {
   const target = request.url as string;

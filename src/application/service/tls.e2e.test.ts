@@ -53,7 +53,7 @@ async function ask(url: string, connect?: ConnectionOptions) {
   return `${statusCode} ${await body.text()}`;
 }
 
-it('serves members, and only health and readiness to a client without a certificate', async () => {
+it('serves cluster members, and only /health and /ready to a client without a certificate', async () => {
   join();
   const subject = await start();
   const caller = await start(subject.url(''));

@@ -54,7 +54,7 @@ export interface CodeStep<Context, Result, Declared = undefined> extends StepOpt
 interface Compensation<Result> {
   readonly result: Result | undefined;
   readonly cause: Failure;
-  /** The compensation's own idempotency key, for a system that takes `stepKey` for a repeated action. */
+  /** The compensation's own idempotency key, for a system that would treat `stepKey` as a duplicate. */
   readonly compensationKey: string;
 }
 
@@ -209,7 +209,9 @@ export function defineTwoPhaseCommit<Input = unknown, IsDated = unknown>(
   name: string,
   options: {
     readonly input?: StandardSchemaV1<unknown, Input> & { readonly keepsDates?: IsDated };
-    /** The names of services, each with an action of the transaction's name, or calls in full. */
+    /**
+     * Each entry is a `ParticipantCall`, or the name of a service whose action has the transaction's name.
+     */
     readonly participants: readonly (
       | string
       | ParticipantCall<{ readonly input: Arriving<Input, IsDated> }>

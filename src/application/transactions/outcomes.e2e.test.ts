@@ -171,7 +171,7 @@ it('does not apply the outcome of a step to an earlier one when the log has gone
   expect(await shop.saga.wait(id)).toEqual({ a: 'a', b: 'b' });
 });
 
-it('warns of a saga that is given up, and tells a repeat of its key not to try again', async () => {
+it('logs a saga that is given up, and responds 409 instead of 503 when its key is reused', async () => {
   const thrown = { code: 402, message: 'card expired' };
   const shop = await shopWith({
     saga: held.step('pay', { run: () => Promise.reject(thrown), compensate() {}, attemptsMax: 2 }),
@@ -214,7 +214,7 @@ describe('locks', () => {
   it.each([
     [{ outcome: 'commit' }, ['commit']],
     [{ outcome: 'abort', skipHandler: true }, []],
-  ])('locks of a lost log are released by an operator with %j', async (body, left) => {
+  ])('locks whose coordinator log is lost are released by an operator with %j', async (body, left) => {
     const shop = await shopWith({ both }, { x });
     const { id } = request('prepare');
     await shop.send(paths.participant, request('prepare'));
@@ -237,7 +237,7 @@ describe('locks', () => {
     await poll(() => shop.both.status(id)).toMatchObject({ steps: [{ state: 'committed' }] });
   });
 
-  it('locks stay while a failover has lost the commit that `after` followed', async () => {
+  it('locks are kept if a failover loses the commit while `after` runs', async () => {
     const steps = () => shop.database.selectFrom('holdfast_shop_steps').selectAll().executeTakeFirst();
     const after = () => shop.database.updateTable('holdfast_shop_steps').set(prepared).execute();
     const shop = await shopWith({ both }, { x: { ...x, after } });
@@ -275,7 +275,7 @@ describe('locks', () => {
   });
 });
 
-it('takes seven codes as a refusal, retries every other, and counts the outcomes', async () => {
+it('treats seven error codes as refusals, retries all others, and counts the outcomes', async () => {
   const tried = new Set();
   const run = ({ input }) => {
     if (tried.size < tried.add(input).size) throw new HoldfastError(input, 'No.');
@@ -295,7 +295,7 @@ it('takes seven codes as a refusal, retries every other, and counts the outcomes
   expect(metrics).toContain('holdfast_transactions_finished_total{name="s",outcome="committed"} 9');
 });
 
-it('logs, counts and lists first a stuck saga without its input, and retries it on request', async () => {
+it('a stuck saga is logged, counted, listed first without its input, and retried on request', async () => {
   const gate = Promise.withResolvers();
   const run = inTurn(
     () => gate.promise.then(fail),
@@ -332,7 +332,7 @@ it('stores a bigint in a result as a number or a string, and an instance as its 
 it.each([
   ['its own backoff', fail, 60_000],
   ['Retry-After', () => Promise.reject(new Response('', { headers: { 'retry-after': '600' } })), 600_000],
-])('pauses a step for %s', async (_, run, pauseMs) => {
+])('delays the retry of a step by %s', async (_, run, pauseMs) => {
   const shop = await shopWith({ saga: defineSaga('s').step('x', { run, backoffMs: 60_000 }) });
   const id = await shop.saga.start();
   await poll(() => shop.saga.status(id)).toMatchObject({ mayRetry: true });

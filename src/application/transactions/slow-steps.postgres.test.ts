@@ -44,7 +44,7 @@ it('rolls back a local step whose saga is cancelled while it runs', async () => 
   expect(await notes(shop, 't')).toEqual(['pay', 'refund']);
 });
 
-it('keeps a guard waiting while only a replica shows the commit', async () => {
+it('blocks a guarded read while a commit is visible on a replica but not yet on the primary', async () => {
   const cluster = await PostgresCluster.start({ replicas: 1 });
   const start = await openStage(async () => cluster, ['a']);
   const a = await start('a', {

@@ -73,7 +73,7 @@ const at = (value: unknown, path: readonly string[]): unknown =>
 const isEmpty = (json: unknown): boolean =>
   json === undefined || json === null || (typeof json === 'object' && Object.keys(json).length === 0);
 
-/** An object that refers to sockets can have more paths than could ever be copied. */
+/** Whether a value is too large to copy, as an object graph that refers to sockets can be. */
 function isVast(value: unknown): boolean {
   const ancestors = new Set<unknown>();
   let count = 0;

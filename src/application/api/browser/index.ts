@@ -1,4 +1,4 @@
-// What a bundler gets for `holdfast/api`: all that a contracts file needs, and nothing that needs Node.
+// The browser build of `holdfast/api`: all that a contracts file needs, and nothing that needs Node.
 export { withDates } from '../../../foundation/schema/index.ts';
 export { createFetchClient, type FetchClient, type FetchClientOptions } from '../browser-client.ts';
 export type { ErrorOf } from '../call-types.ts';

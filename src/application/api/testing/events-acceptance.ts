@@ -224,7 +224,7 @@ function failures(test: Test): void {
     expect(await consumer()).toMatchObject({ dead: 0, waiting: 0 });
   });
 
-  test('blames the handler that hangs, or that hides a failed statement', async () => {
+  test('fails only the event whose handler hangs or swallows a failed statement', async () => {
     const odd = withEvents<{ copy: typeof Opened }, Tables>(
       defineService({ name: 'sink', database: { migrations } }),
       {
@@ -292,7 +292,7 @@ function retention(test: Test): void {
     expect(numbers).toEqual([2]);
   });
 
-  test('starts a new consumer from the oldest event, and again for a new log', async () => {
+  test('starts a new consumer from the oldest event, and starts over when the log is recreated', async () => {
     await start(source());
     await publish(Opened, steps('a', 1, 2));
     await shop.start(sink());
@@ -318,7 +318,7 @@ function restores(test: Test): void {
   };
 
   for (const count of [1, 3, 5]) {
-    test(`delivers ${count} events that follow a loss of 3, with new ids`, async () => {
+    test(`delivers ${count} later events with new ids after a restore has lost 3`, async () => {
       await start(source(), sink());
       const database = shop.database('source');
       await publish(Opened, steps('a', 1, 2));

@@ -69,7 +69,7 @@ export function headerKeyAcceptance(database: () => Promise<TestPlace>): void {
       await expect(app.client(Orders).place({ item: 'b' }, options)).rejects.toThrow('another input');
     });
 
-    it("needs a long key without a user, and does not replay that caller's cookie", async () => {
+    it('requires a long key from an anonymous caller, and omits the cookie from a replay', async () => {
       const { place } = app.client(Orders);
       await expect(place({ item: 'c' }, { idempotencyKey: 'short' })).rejects.toThrow('random UUID');
       const options = { idempotencyKey: randomUUID() };

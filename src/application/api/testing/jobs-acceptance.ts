@@ -117,7 +117,7 @@ function keys(start): void {
     expect(await shop.seen()).toEqual([1, 2, 3]);
   });
 
-  it('adds a job beside a running one, and retries none that was cancelled meanwhile', async () => {
+  it("accepts a job with a running job's key, and never retries one cancelled while running", async () => {
     const [gate, seen] = [Promise.withResolvers(), []];
     const effect = ({ payload }) => seen.push(payload) && gate.promise.then(fail);
     const shop = await start({ effect, backoffMs: hourMs });
@@ -190,7 +190,7 @@ function failures(start): void {
     expect(await shop.queue()).toMatchObject({ dead: 0 });
   });
 
-  it('blames only the handler that throws, hangs or hides a failed statement', async () => {
+  it('fails only the job whose handler throws, hangs or swallows a failed statement', async () => {
     const late = Promise.withResolvers();
     const handle = async (job, context) => {
       await insert(job, context);
@@ -272,7 +272,7 @@ function leases(start): void {
     await poll(shop.seen).toEqual([2]);
   });
 
-  it('runs jobs suspected of crashes one at a time, and gives up a repeat offender', async () => {
+  it('runs jobs suspected of crashes one at a time, and dead-letters them if crashes repeat', async () => {
     let [busy, peak] = [0, 0];
     const effect = async () => {
       peak = Math.max(peak, ++busy);

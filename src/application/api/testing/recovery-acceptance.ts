@@ -8,7 +8,7 @@ import { Grouped, insert, poll, range, shopWith, untilAborted, Work } from './jo
 const hourMs = 3_600_000;
 const change = (shop, values) => shop.db().updateTable('holdfast_jobs').set(values).execute();
 
-/** Tests jobs that return to their queue, or meet a slow neighbour or database, on a database engine. */
+/** Tests how jobs recover from requeueing, slow queues and database outages on a database engine. */
 export function recoveryAcceptance(database): void {
   const start = (job, others) => shopWith(database, { jobs: { work: { on: Work, ...job }, ...others } });
   for (const [name, tests] of Object.entries({ returning, neighbours, stalls }))
@@ -43,7 +43,7 @@ function returning(start): void {
 }
 
 function neighbours(start): void {
-  it('gives a group its turn behind thousands of delayed jobs that became due at once', async () => {
+  it("does not starve a group when thousands of another group's delayed jobs become due", async () => {
     const [seen, gate] = [[], Promise.withResolvers()];
     const effect = ({ payload }, { signal }) =>
       seen.push(payload) === 1 ? gate.promise : sleep(300, 0, { signal });

@@ -7,7 +7,9 @@ const hourly = (more) => ({ schedules: { tick: { cron: '0 * * * *', handle, ...m
 
 /** Tests the guarantees of schedules on a database engine. */
 export function schedulesAcceptance(database): void {
-  /** Starts at half past, with nothing due. `hours` gives the due times that have run, counted from there. */
+  /**
+   * Starts at half past the hour, with nothing due. `hours` returns the due times that have run, in hours.
+   */
   async function start(options, instances = 1) {
     const shop = await shopWith(database, { jobs: {} });
     const zeroMs = Math.ceil(Date.now() / (24 * hourMs)) * 24 * hourMs;
@@ -59,31 +61,36 @@ function dueTimes(start): void {
     [undefined, { running: 1, due: 1 }, 2],
     ['skip', { running: 1, due: 0 }, 1],
     ['allow', { running: 2, due: 0 }, 2],
-  ])('a schedule with overlap %s has %j during a long run', async (overlap, counts, total) => {
-    const gate = Promise.withResolvers();
-    let runs = 0;
-    const shop = await start(hourly({ handle: undefined, effect: () => ++runs && gate.promise, overlap }));
-    for (const hour of [1, 2]) {
-      const { nextMs } = await shop.queue();
-      shop.moveTo(hour);
-      await shop.operate('poll', {});
-      await poll(shop.queue).toMatchObject({
-        nextMs: nextMs + hourMs,
-        ...(hour === 1 ? { running: 1 } : counts),
-      });
-    }
-    gate.resolve();
-    await shop.all.runJobs();
-    expect([runs, shop.lines.length]).toEqual([total, 2 - total]);
-  });
+  ])(
+    'a schedule with overlap %s has the job counts %j during a long run',
+    async (overlap, counts, total) => {
+      const gate = Promise.withResolvers();
+      let runs = 0;
+      const shop = await start(
+        hourly({ handle: undefined, effect: () => ++runs && gate.promise, overlap }),
+      );
+      for (const hour of [1, 2]) {
+        const { nextMs } = await shop.queue();
+        shop.moveTo(hour);
+        await shop.operate('poll', {});
+        await poll(shop.queue).toMatchObject({
+          nextMs: nextMs + hourMs,
+          ...(hour === 1 ? { running: 1 } : counts),
+        });
+      }
+      gate.resolve();
+      await shop.all.runJobs();
+      expect([runs, shop.lines.length]).toEqual([total, 2 - total]);
+    },
+  );
 }
 
 function releases(start): void {
-  it("uses the newest instance's schedule, and an older one once that stops firing", async () => {
+  it("uses the newest instance's schedule, and an older instance's once the newest is gone", async () => {
     const shop = await start(hourly());
     await shop.add(hourly({ cron: '15 * * * *' }));
     await shop.runAt(1);
-    // The later instance defends its times before they are due.
+    // The newer instance clears the `contested` mark before its own schedule is due.
     const rows = shop.db().selectFrom('holdfast_job_queues').select(['schedule', 'contested']);
     await poll(() => rows.execute()).toEqual([{ schedule: '15 * * * * (UTC)', contested: null }]);
     await shop.runAt(1.25);
@@ -95,7 +102,7 @@ function releases(start): void {
     expect([await shop.hours(), (await shop.queue()).schedule]).toEqual([[1.25, 2], '0 * * * * (UTC)']);
   });
 
-  it('resumes its schedule within seconds after a release with a rarer one has stopped', async () => {
+  it('restores its schedule within seconds after a release with a less frequent one stops', async () => {
     const shop = await start(hourly());
     const yearMs = Date.now() + 365 * 24 * hourMs;
     await shop.db().updateTable('holdfast_job_queues').set({ schedule: 'yearly', next: yearMs }).execute();

@@ -1,2 +1,2 @@
-// What a bundler gets for `holdfast/events`: all that a contracts file needs, and nothing that needs Node.
+// The browser build of `holdfast/events`: all that a contracts file needs, and nothing that needs Node.
 export { defineEvent } from '../event.ts';

@@ -44,7 +44,7 @@ export async function withoutReceived(
   const received = new Map(
     rows.flatMap((row) => row.ids.split(' ').map((id) => [id, row.newest] as const)),
   );
-  // An earlier release reuses the id of a lost event for a later event.
+  // The time is compared too, because an earlier release reuses the id of a lost event for a later one.
   return events.filter(({ id, created }) => created > (received.get(id) ?? Number.NEGATIVE_INFINITY));
 }
 

@@ -42,7 +42,7 @@ export function outboxWriter(
   };
 }
 
-/** Fields that the schema does not name are never published, and a consumer gets what it yields here. */
+/** Validates a payload and returns its key and JSON. Fields that the schema does not name are left out. */
 async function encode(type: EventType, given: unknown): Promise<{ key: string; payload: string }> {
   const encoded = await encodeInput(type.payload, given);
   if (encoded.problems !== undefined) {

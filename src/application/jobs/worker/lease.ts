@@ -1,7 +1,8 @@
 /**
- * One row for each instance is the lease of all the jobs that it runs, so a heartbeat costs the same for any
- * number of them. No clocks are compared. The holder gives up `leaseMs` after it sent its last successful
- * heartbeat, and others take over only after they have watched the row stand still for longer than that.
+ * Each instance has one row, which is the lease of all the jobs that it runs, so a heartbeat costs the same
+ * for any number of them. No clocks are compared. The holder gives up `leaseMs` after it sent its last
+ * successful heartbeat, and others take over only after they have seen the row unchanged for longer than
+ * that.
  */
 import type { Timer } from '../../../foundation/host/index.ts';
 import { Poller } from '../../background/index.ts';

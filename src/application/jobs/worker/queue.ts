@@ -56,7 +56,10 @@ export class Queue {
     this.hasReady = true;
   }
 
-  /** Claims up to `count` jobs, and returns their attempts. After an error the outcomes stay for the next. */
+  /**
+   * Claims up to `count` jobs, and returns their attempts. After an error, the next round stores the
+   * outcomes.
+   */
   async round(count: number, allowsSuspect: boolean): Promise<Attempt[]> {
     const { store, scope, lease } = this.#parts;
     const { plan } = this;

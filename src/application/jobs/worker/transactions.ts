@@ -6,7 +6,7 @@ import type { Store } from '../store.ts';
 import type { Attempt } from './attempt.ts';
 import { complete, type Outcome } from './outcomes.ts';
 
-/** Nothing is left to record of an attempt that has committed or has lost its job. */
+/** Reports the end of an attempt. With `committed` or `lost` there is no outcome left to store. */
 type Ended = (attempt: Attempt, result: Outcome | 'committed' | 'lost') => void;
 
 class LeaseLost extends Error {}
@@ -118,7 +118,7 @@ export class Transactions {
   }
 }
 
-/** After a handler has hidden a failed statement, the next one gets its error. */
+/** A database error may be the fault of an earlier handler in the batch that swallowed a failed statement. */
 const isFromDatabase = (error: unknown): boolean =>
   error instanceof HoldfastError
     ? error.code === 'unavailable'

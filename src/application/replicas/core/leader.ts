@@ -32,7 +32,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   #atLeader = 0;
   /** Replicas with a check in flight. */
   readonly #queried = new Set<string>();
-  #haste = 0;
+  #immediateRetries = 0;
 
   constructor({ checkMs }: LeaderOptions) {
     this.#checkMs = checkMs;
@@ -46,25 +46,25 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   step(event: LeaderEvent<Token>): Effects<Token> {
     switch (event.type) {
       case 'replicas':
-        return this.#know(event.replicas);
+        return this.#setReplicas(event.replicas);
       case 'request':
         this.#requests.set(event.request, undefined);
         return this.#place(event.request);
       case 'settled':
         return this.#settled(event.request);
       case 'turned-away':
-        return this.#turnedAway(event.request, event.replica, event.hint);
+        return this.#onRejected(event.request, event.replica, event.hint);
       case 'checked':
         return this.#queried.delete(event.replica) ? this.#checked(event.replica, event.result) : [];
       case 'woken':
-        this.#haste = 0;
+        this.#immediateRetries = 0;
         return [...this.#checkAll(), this.#wake()];
       default:
         return unreachable(event);
     }
   }
 
-  #know(replicas: readonly string[]): Effects<Token> {
+  #setReplicas(replicas: readonly string[]): Effects<Token> {
     const isFirst = this.#replicas.length === 0;
     this.#replicas = replicas;
     for (const replica of this.#queried) if (!replicas.includes(replica)) this.#queried.delete(replica);
@@ -76,15 +76,15 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
     return [...guess, ...this.#checkAll(), this.#wake()];
   }
 
-  #turnedAway(request: Token, replica: string, hint: string | undefined): Effects<Token> {
+  #onRejected(request: Token, replica: string, hint: string | undefined): Effects<Token> {
     // The request was abandoned or sent to another replica in the meantime.
     if (this.#requests.get(request) !== replica) return [];
     this.#requests.set(request, undefined);
     if (replica !== this.#leader) return this.#place(request);
     this.#atLeader -= 1;
     const isUseful = hint !== undefined && hint !== replica && this.#replicas.includes(hint);
-    if (!isUseful || this.#haste >= limits.hasteMax) return this.#lose();
-    this.#haste += 1;
+    if (!isUseful || this.#immediateRetries >= limits.hasteMax) return this.#lose();
+    this.#immediateRetries += 1;
     return this.#follow(hint);
   }
 
@@ -107,8 +107,8 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
     const replica = this.#leader as string;
     this.#leader = undefined;
     const report = { type: 'report', report: { type: 'lost', replica } } as const;
-    if (this.#haste >= limits.hasteMax) return [report, this.#wake()];
-    this.#haste += 1;
+    if (this.#immediateRetries >= limits.hasteMax) return [report, this.#wake()];
+    this.#immediateRetries += 1;
     return [report, ...this.#checkAll(), this.#wake()];
   }
 

@@ -125,7 +125,7 @@ it('follows ASK while a slot migrates, and MOVED after it', { timeout }, async (
   await expect.poll(redirects, poll).not.toContain('MOVED');
 });
 
-it('survives kill -9 of a primary, and rejects the old entry of its replica', { timeout }, async () => {
+it("survives kill -9 of a primary, and rejects its replica's stale entry", { timeout }, async () => {
   const key = keys[1] as string;
   const [primary, replica] = await holdersOf(key);
   const inReplica = () => cli('-c', '-p', replica.port, 'GET', redisKey(key)).then(({ stdout }) => stdout);

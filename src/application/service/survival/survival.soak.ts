@@ -26,8 +26,8 @@ describe('one instance of three', () => {
       const figures = await blackHole({ begins, lastsMs: 30_000, perS: 200 });
       expect(figures.getFailures).toEqual([]);
       expect(figures.settledP99Ms).toBeLessThan(250);
-      // One POST would fail, except that a stall of the caller (shown in the verdict) makes all instances
-      // look slow. Five consecutive failures eject the instance, and the POSTs in flight by then fail too.
+      // Normally one POST fails, but a stall of the caller makes all instances look slow. Then it takes five
+      // consecutive failures to eject the instance, and the POSTs in flight at that time fail too.
       expect(figures.postFailures.length).toBeLessThanOrEqual(10);
       expect(figures.postsRepeated).toEqual([]);
     },

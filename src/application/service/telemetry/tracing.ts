@@ -36,7 +36,7 @@ export class Tracing {
   readonly #clock: Clock;
   readonly #addSpan: (make: () => Span) => void;
   readonly #sampler: Sampler;
-  readonly #remarkable = new PerSecond(limits.remarkablePerSMax);
+  readonly #tailSampleRate = new PerSecond(limits.remarkablePerSMax);
   readonly #wall: WallTime;
 
   constructor(clock: Clock, sampling: SamplerSettings, addSpan: (make: () => Span) => void) {
@@ -118,7 +118,7 @@ export class Tracing {
   }
 
   #keeps({ trace }: CallContext, isUsual: boolean, nowMs: number): boolean {
-    return trace.sampled || (!isUsual && this.#remarkable.take(nowMs));
+    return trace.sampled || (!isUsual && this.#tailSampleRate.take(nowMs));
   }
 
   /** A call with one attempt gets only that attempt's span. Several attempts get a parent span. */

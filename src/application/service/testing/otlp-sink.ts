@@ -35,7 +35,7 @@ export interface ExportedPoint extends Exported {
   readonly value: number;
 }
 
-/** Takes what services export over OTLP, in the published JSON form, and keeps it. */
+/** Receives and stores the telemetry that services export as OTLP JSON. */
 export class OtlpSink {
   readonly spans: ExportedSpan[] = [];
   readonly logs: ExportedLog[] = [];

@@ -24,8 +24,7 @@ export interface ServiceProcessOptions {
 }
 
 /**
- * A service as a process of its own, that can be ended and started again with the same environment and
- * port.
+ * Runs a service in its own process, which can be stopped and restarted with the same environment and port.
  */
 export class ServiceProcess {
   /** What it has logged since its last start. */
@@ -66,7 +65,7 @@ export class ServiceProcess {
     return `http://${this.address}`;
   }
 
-  /** Resolves when it listens; rejects when it ends before. */
+  /** Resolves when the service listens, and rejects if the process exits first. */
   async start(): Promise<this> {
     this.spawn();
     this.#port = Number(listening.exec(await this.line(listening))?.[1]);

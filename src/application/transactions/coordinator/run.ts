@@ -79,7 +79,8 @@ export class Run {
     const { decision } = this.#record;
     const code = decision === 'abort' ? step.compensate : step.run;
     const { attemptsMax, timeoutMs = limits.stepTimeoutMs } = step;
-    // A step that is compensated may have made other calls before the one that was not sent.
+    // Only a pivot or a final step counts as unsent. Any other may have made calls before the one that
+    // failed, so it is compensated.
     const reachIn = (error: unknown): Reach | undefined => {
       const reach = reachOf(error);
       return reach === 'unsent' && step.pivot !== true && current.isFinal !== true ? undefined : reach;
@@ -232,7 +233,7 @@ export class Run {
     const plan = { context: this.#parts.context, definition: this.#definition };
     const given = await contextOf(plan, this.#record, step);
     if (decision !== 'abort') return given;
-    // A result that was lost as a whole is undefined, like one that is unknown.
+    // The descriptor avoids the getter of a result that could not be stored, which then reads as undefined.
     const result: unknown = Object.getOwnPropertyDescriptor(given.results, step)?.value;
     return { ...given, result, cause, compensationKey: `${id}:${step}:compensation` };
   }

@@ -19,7 +19,7 @@ function attempting(second) {
   return record;
 }
 
-/** Lets every attempt end with its coordinator, for as long as `goesOn` and the saga is due. */
+/** Simulates a coordinator crash during every attempt, while `goesOn` returns true and the saga is due. */
 function crash(record, attemptsMax, goesOn = () => true) {
   for (let round = 0; round < 100 && record.dueMs !== null && goesOn(); round++)
     resume(record, record.dueMs, attemptsMax);
@@ -61,7 +61,7 @@ describe('a step that kills its process', () => {
   });
 });
 
-it('gives a step up after about 20 s, and retries a pivot every 30 s after about 70 s', () => {
+it('gives up a failing step after about 20 s, and marks a failing pivot stuck after about 70 s', () => {
   const failUntil = (record, state) => {
     for (let nowMs = 0; ; resume(record, nowMs, 10)) {
       settle(record, { type: 'failed', error: 'down', attemptsMax: 10 }, nowMs);

@@ -195,7 +195,7 @@ export function proceed(record: TransactionRecord, nowMs: number): void {
 export const hasEffectForGood = ({ kind, isPivot, isFinal, hasEffect }: StepRecord): boolean =>
   kind === 'step' && (isPivot === true || isFinal === true) && hasEffect === true;
 
-/** Only a step's own limit gives up a saga that would leave an effect behind. */
+/** If a step would leave an effect behind, only an explicit `attemptsMax` lets the saga give up. */
 const attemptsMaxOf = ({ steps }: TransactionRecord, ownMax: number | undefined): number =>
   ownMax ?? (steps.some(hasLastingEffect) ? Number.POSITIVE_INFINITY : limits.attemptsMax);
 

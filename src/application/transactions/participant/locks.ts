@@ -63,7 +63,7 @@ export class Locks implements Guard {
   }
 
   async wait(keys: readonly string[]): Promise<void> {
-    await this.#outlast(await this.#find(this.#reader, keys), this.#endMs());
+    await this.#waitForRelease(await this.#find(this.#reader, keys), this.#endMs());
   }
 
   async read<T>(read: () => Promise<T>, keysOf: (result: T) => readonly string[]): Promise<T> {
@@ -74,7 +74,7 @@ export class Locks implements Guard {
       const keys = new Set(held.length === 0 ? [] : keysOf(result));
       const blocking = held.filter(({ key }) => keys.has(key));
       if (blocking.length === 0) return result;
-      await this.#outlast(blocking, endMs);
+      await this.#waitForRelease(blocking, endMs);
       held = held.filter(({ key }) => !keys.has(key));
     }
   }
@@ -88,7 +88,7 @@ export class Locks implements Guard {
         });
       } catch (error) {
         if (!(error instanceof Locked)) throw error;
-        await this.#outlast(error.locks, endMs);
+        await this.#waitForRelease(error.locks, endMs);
       }
     }
   }
@@ -156,7 +156,7 @@ export class Locks implements Guard {
   }
 
   /** Waits for these holders only, so that a stream of later transactions cannot starve a reader. */
-  async #outlast(locks: readonly Lock[], endMs: number): Promise<void> {
+  async #waitForRelease(locks: readonly Lock[], endMs: number): Promise<void> {
     const holders = new Set(locks.map(({ id }) => id));
     for (
       let held = locks, pauseMs = 2;

@@ -182,7 +182,10 @@ export class Participant {
     return held;
   }
 
-  /** Asks about a batch of due records that are, or are not, prepared. `work` returns those that remain. */
+  /**
+   * Queries the coordinators about a batch of due records, either the prepared ones or all others. `work`
+   * returns the records that remain.
+   */
   async #forDue(
     comparison: '=' | '<>',
     work: (records: Participation[], decisions: InquiryResponse | undefined) => Promise<Participation[]>,

@@ -64,7 +64,7 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
     expect(seen).toEqual(['unavailable', 'b', 'b', 'b']);
   });
 
-  it('starts one transaction for a key, and lets one of 200 take a slot, on two instances', async () => {
+  it('across two instances, deduplicates sagas by key and lets one of 200 book a single slot', async () => {
     const start = await openStage(newPlace, ['shop']);
     const run = async (given) =>
       (await given.tx.selectFrom('t').select('id').executeTakeFirst())
@@ -83,7 +83,7 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
     await expect(shops[0].book.start({ a: 2 }, { key: 'k\0' })).rejects.toThrow(/different input/);
   });
 
-  it('stores early signals, times out, cancels, and follows the transaction of the caller', async () => {
+  it('waitFor accepts an early signal, times out or is cancelled, and a start joins `tx`', async () => {
     const start = await openStage(newPlace, ['shop']);
     const saga = defineSaga('ask')
       .local('hold', { run: note('t', 'hold'), compensate: note('t', 'free') })
@@ -110,7 +110,7 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
     expect(await (await shop.send(paths.transactions)).json()).toHaveLength(3);
   });
 
-  it('keeps a 30-day timer and its steps across a deployment, and removes it in the end', async () => {
+  it('keeps a sleeping saga and its steps across a deployment for 30 days, then removes it', async () => {
     const start = await openStage(newPlace, ['shop']);
     const dayMs = 86_400_000;
     const first = defineSaga('later').sleep('month', 30 * dayMs);
@@ -136,7 +136,7 @@ export function sagaAcceptance(newPlace: () => Promise<TestPlace>): void {
 
 /** Tests participants and two-phase commit on a database engine. */
 export function participantAcceptance(newPlace: () => Promise<TestPlace>): void {
-  it('applies duplicates once, refuses an action after its compensation, and needs the key', async () => {
+  it('deduplicates, refuses an action after its compensation, and requires the cluster key', async () => {
     const start = await openStage(newPlace, ['bank']);
     const x = { run: note('t', 'run'), compensate: note('t', 'undo') };
     const bank = await start('bank', { migrations: table('t'), actions: { x } });
@@ -183,7 +183,7 @@ export function participantAcceptance(newPlace: () => Promise<TestPlace>): void 
     expect((await notes(a, 't')).sort()).toEqual(['a', 'b', 'write']);
   });
 
-  it("presumes abort only if the transaction's original coordinator log says so", async () => {
+  it('presumes abort only if the coordinator log that began the transaction has no record', async () => {
     const start = await openStage(newPlace, ['shop', 'a']);
     const a = await start('a', { actions: { x: { keys: (key) => [key], commit() {} } } });
     const shop = await start('shop', {

@@ -104,7 +104,7 @@ function own(fleet: Fleet): TimedEvent[] {
   return fleet.events.filter((event) => 'instance' in event && event.instance === fleet.first.id);
 }
 
-/** The attempts that were begun between its ejection and its restoration. */
+/** Returns the attempts that began between the ejection of the first instance and its restoration. */
 function probation(fleet: Fleet) {
   const events = own(fleet);
   const ejected = events.find(isOf('ejected'));

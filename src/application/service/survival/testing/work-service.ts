@@ -14,7 +14,7 @@ interface Text {
 }
 
 export type Method = 'GET' | 'POST';
-/** How a request goes from service to service. forgetful: over HTTP, and retries are not marked. */
+/** The protocol between services. `forgetful` is HTTP without propagation of the attempt number. */
 export type Via = 'http' | 'grpc' | 'forgetful';
 /** How the last service handles the request. */
 export type How = 'ok' | 'fail' | 'dawdle';
