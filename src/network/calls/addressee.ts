@@ -1,11 +1,11 @@
 /**
  * A registration can outlive its instance, and another service can start on the address. So a request to a
  * registered instance names its addressee, `payments@10.0.0.7:8080`, and any other service refuses it
- * unexecuted with status 421 (RFC 9110, 15.5.20), also over gRPC. The refusal repeats the header, which
- * tells it from a 421 of the application, such as a replica's that is not the leader.
+ * unexecuted with status 421 (RFC 9110, 15.5.20), also over gRPC. The refusal echoes the header, which
+ * distinguishes it from an application's 421, such as that of a replica that is not the leader.
  *
- * A program that does not know the header mostly responds 404 or 405. An instance that is registered with
- * `addresseeMetadata` repeats the header in those responses, so one without it comes from another program.
+ * A program that does not know the header usually responds 404 or 405. An instance that is registered with
+ * `addresseeMetadata` echoes the header in those responses, so one without it comes from another program.
  */
 import { authorityOf, Misdirected } from '../../foundation/std/index.ts';
 import type { Outcome } from './core/events.ts';

@@ -1,4 +1,6 @@
-/** Where a service's instances are: the port that calls own and the registry's client implements. */
+/**
+ * Finds the instances of a service. Calls depend on this interface, and the registry client implements it.
+ */
 export interface Discovery {
   /**
    * Calls `listener` at once with what is known, then after every change, until the returned function is
@@ -35,7 +37,7 @@ export interface Instance {
 /** Whether the instance comes from a registry, unlike one at a fixed address. */
 export const isRegistered = ({ incarnation }: Instance): boolean => incarnation !== 'fixed';
 
-/** A discovery that never changes: addresses given by hand. */
+/** Returns a discovery with a fixed list of addresses. */
 export function fixedDiscovery(services: Readonly<Record<string, readonly Instance[]>>): Discovery {
   return {
     watch(service, listener) {

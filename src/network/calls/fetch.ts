@@ -23,8 +23,8 @@ const bodyHeaders = [
 ];
 
 /**
- * A call in the shape of `fetch`. As there, an aborted signal rejects with its reason; every other failure is
- * a HoldfastError. One deadline covers all redirects.
+ * Makes a call with the interface of `fetch`. As in `fetch`, an aborted signal rejects with its reason; every
+ * other failure is a HoldfastError. One deadline covers all redirects.
  */
 export async function fetchShaped(
   caller: Caller,

@@ -18,7 +18,7 @@ export const limits = {
   hedgeShare: 0.25,
   /** The samples needed before a latency quantile is used. */
   latencySamplesMin: 20,
-  /** Latencies are remembered for one to two of these. */
+  /** The length of one histogram generation. A latency sample is kept for one to two generations. */
   latencyGenerationMs: 30_000,
   /** How long a computed quantile is cached. */
   quantileKeptMs: 250,
@@ -45,7 +45,9 @@ export const limits = {
    */
   failurePenaltyMs: 1_000,
   penaltyDecayMs: 1_000,
-  /** For least-in-flight, which ignores latency: the initial loss of appetite, and how long it lasts. */
+  /**
+   * For least-in-flight, which ignores latency: the share of weight that a failure costs, and for how long.
+   */
   penaltyAppetite: 0.9,
   penaltyFeltMs: 5_000,
   /** After a refused connection an instance is skipped for base x 2^n, up to the cap, if others exist. */
@@ -91,7 +93,9 @@ export const limits = {
   /** The prior for peers: a few successes and half a failure. */
   peersGoodPrior: 3,
   peersBadPrior: 0.5,
-  /** Ejected for base x 2^n and up to a quarter longer, at most the cap. A quiet minute takes one off n. */
+  /**
+   * An ejection lasts base x 2^n plus up to 25 % jitter, capped. Each minute without failures lowers n by 1.
+   */
   ejectionBaseMs: 5_000,
   ejectionMaxMs: 300_000,
   ejectionJitter: 0.25,
@@ -102,12 +106,15 @@ export const limits = {
   probePauseMs: 1_000,
   /** Instances that are not listed any more are remembered, in case they come back. */
   departedKept: 256,
-  /** A newcomer's load grows from this share to all of it within this time. */
+  /** Slow start: the duration of the ramp, and the share of a full load at which a new instance begins. */
   slowStartMs: 5_000,
   slowStartMin: 0.1,
   /** Ring hash: an instance takes at most this multiple of its fair share of the calls in flight. */
   ringLoadFactor: 1.25,
-  /** The local zone is preferred if it has this part of a fair share, and this part of it is usable. */
+  /**
+   * The local zone is preferred if it has at least `zoneShareMin` of a fair share of the total weight, and at
+   * least `zoneUsableMin` of its own weight is usable.
+   */
   zoneShareMin: 0.5,
   zoneUsableMin: 0.5,
   /** The local zone is not preferred for a while after this many failures, if most calls to it failed. */
@@ -135,7 +142,7 @@ export const limits = {
   closedOnUsMax: 8,
   /** Below the default deadline of a call, so that there is time left for another instance. */
   connectTimeoutMs: 500,
-  /** Services that one process calls: names come from its code, not from its callers. */
+  /** Maximum services that one process calls. Their names come from its code, not from its callers. */
   upstreamsMax: 1_000,
   /** A response body that is buffered or decompressed, unless the call sets `responseBytesMax`. */
   answerBytesMax: 16 * 1024 * 1024,

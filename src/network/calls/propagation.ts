@@ -20,7 +20,7 @@ export const grpcAttemptNames: ReadonlySet<string> = new Set([
  */
 export function mergeHeaders(
   own: readonly HeaderValue[],
-  travelling: Readonly<Record<string, string>>,
+  propagated: Readonly<Record<string, string>>,
   never: ReadonlySet<string>,
 ): string[] {
   const merged: HeaderValue[] = [];
@@ -31,7 +31,7 @@ export function mergeHeaders(
     given.add(name);
     merged.push(own[index] as string, own[index + 1] as HeaderValue);
   }
-  for (const name in travelling) if (!given.has(name)) merged.push(name, travelling[name] as string);
-  // undici's type knows no lists of values here; its code does.
+  for (const name in propagated) if (!given.has(name)) merged.push(name, propagated[name] as string);
+  // undici accepts a list of values for a header, although its types do not say so.
   return merged as string[];
 }

@@ -27,7 +27,7 @@ export function parseTraceparent(traceparent: unknown, tracestate?: unknown): Tr
   return hasState ? { traceId, spanId, sampled, state: tracestate } : { traceId, spanId, sampled };
 }
 
-/** `spanId` is the parent of what the header is sent with. */
+/** Formats a `traceparent` header. `spanId` becomes the parent span of the request that carries it. */
 export function formatTraceparent({ traceId, sampled }: TraceContext, spanId: string): string {
   return `00-${traceId}-${spanId}-${sampled ? '01' : '00'}`;
 }

@@ -8,8 +8,9 @@ export interface CallSink {
   header?(headers: http2.IncomingHttpHeaders, raw?: readonly string[]): void;
   message(bytes: Buffer): void;
   /**
-   * Undefined: status OK. An error with `answered` is the peer's own status; one with
-   * `mayHaveExecuted: false` provably never left. `raw` has names and values in turn, repeated ones apart.
+   * `error` is undefined for status OK. With `answered` it is the peer's own status, and with
+   * `mayHaveExecuted: false` the call was provably not sent. `raw` has the trailers as a flat list of names
+   * and values, with repeated headers kept apart.
    */
   ended(
     error: HoldfastError | undefined,
@@ -48,7 +49,7 @@ const { NGHTTP2_CANCEL, NGHTTP2_STREAM_STATE_IDLE } = http2.constants;
 /** A call as a stream of its connection. */
 export class StreamedCall implements ClientCall {
   readonly #stream: http2.ClientHttp2Stream;
-  readonly #line: Line;
+  readonly #connection: Line;
   readonly #sink: CallSink;
   readonly #reader: MessageReader;
   readonly #bytesHeardBefore: number;
@@ -66,7 +67,7 @@ export class StreamedCall implements ClientCall {
 
   constructor(stream: http2.ClientHttp2Stream, line: Line, sink: CallSink, reader: MessageReader) {
     this.#stream = stream;
-    this.#line = line;
+    this.#connection = line;
     this.#sink = sink;
     this.#reader = reader;
     this.#bytesHeardBefore = line.bytesHeard;
@@ -90,7 +91,7 @@ export class StreamedCall implements ClientCall {
     });
     stream.on('close', () => {
       line.ended(this);
-      if (!this.#ended) this.#end(this.#brokenOff());
+      if (!this.#ended) this.#end(this.#truncationError());
     });
   }
 
@@ -115,7 +116,7 @@ export class StreamedCall implements ClientCall {
   cancel(): void {
     this.#ended = true;
     this.#reset();
-    this.#line.suspect(this.#bytesHeardBefore);
+    this.#connection.suspect(this.#bytesHeardBefore);
   }
 
   connectionLost(): void {
@@ -138,7 +139,7 @@ export class StreamedCall implements ClientCall {
       for (const message of this.#reader.push(chunk)) this.#sink.message(message);
     } catch (cause) {
       const { code } = cause as HoldfastError;
-      const text = `${this.#line.where} responded with what cannot be read`;
+      const text = `${this.#connection.where} responded with what cannot be read`;
       // Whatever is wrong with the response, the call may have been executed.
       const options = { cause, mayHaveExecuted: true, retryable: false };
       this.#end(new HoldfastError(code, `${text}: ${describeError(cause)}`, options));
@@ -147,16 +148,16 @@ export class StreamedCall implements ClientCall {
   }
 
   #verdict(status: Status): HoldfastError | undefined {
-    if (status.status !== 0) return errorOf(status, this.#line.where);
+    if (status.status !== 0) return errorOf(status, this.#connection.where);
     if (this.#reader.unfinishedBytes === 0) return undefined;
     return new HoldfastError(
       'internal',
-      `${this.#line.where} ended its response in the middle of a message.`,
+      `${this.#connection.where} ended its response in the middle of a message.`,
     );
   }
 
-  #brokenOff(): HoldfastError {
-    const { where } = this.#line;
+  #truncationError(): HoldfastError {
+    const { where } = this.#connection;
     // An OK status counts only if the whole response before it has arrived.
     if (this.#status !== undefined && this.#status.status !== 0) return errorOf(this.#status, where);
     if (this.#httpStatus !== 0 && this.#httpStatus !== 200) {
@@ -164,7 +165,7 @@ export class StreamedCall implements ClientCall {
       const options = { cause: this.#cause, answered: true, mayHaveExecuted: true };
       return new HoldfastError(codeOfHttpStatus(this.#httpStatus), text, options);
     }
-    const unsent = this.#line.unsent(this.#stream, this.#wasQueued, this.#cause);
+    const unsent = this.#connection.unsent(this.#stream, this.#wasQueued, this.#cause);
     if (unsent !== undefined) {
       const text = `${where} cannot be reached (${describeError(unsent)}).`;
       return new HoldfastError('unavailable', text, { cause: unsent, mayHaveExecuted: false });

@@ -7,9 +7,8 @@ import { limits } from './limits.ts';
 import { contentType, FrameReader, type MessageReader } from './wire.ts';
 
 /**
- * One HTTP/2 connection to an instance, with any number of calls on it. It is not made anew once closed. Its
- * timers are Node's: it is made of a real socket and has no simulated form.
- * @internal
+ * One HTTP/2 connection to an instance, which carries any number of calls and never reconnects. It uses
+ * Node's timers, because it needs a real socket and is never simulated. @internal
  */
 export class GrpcConnection implements Line {
   readonly where: string;
@@ -105,7 +104,7 @@ export class GrpcConnection implements Line {
   }
 
   /**
-   * Ends when the calls in flight have ended. Not before: with a GOAWAY of our own, Node refuses the requests
+   * Closes once the calls in flight have ended. Sending GOAWAY earlier would make Node refuse the requests
    * that it has not written yet.
    */
   close(): void {

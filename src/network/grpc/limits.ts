@@ -6,7 +6,9 @@ export const limits = {
   compressedBytesMin: 1024,
   /** Compressed input that a stream decodes in one turn of the event loop; it can expand a thousandfold. */
   compressedBytesPerTurn: 16 * 1024,
-  /** Unfinished messages that one server holds, all calls together; a call that brings more is refused. */
+  /**
+   * Bytes of incomplete messages that one server buffers across all calls. A call that exceeds it is refused.
+   */
   heldBytesMax: 64 * 1024 * 1024,
   /** Calls in flight on one connection. */
   streamsPerConnectionMax: 1_000,

@@ -66,7 +66,7 @@ class Reflector {
     return { case: 'fileDescriptorResponse' as const, value: { fileDescriptorProto } };
   }
 
-  /** Health moves to its standard path if a service has a `health.proto` of its own. */
+  /** Renames the built-in health file to its standard path if a service has its own `health.proto`. */
   #nameOf(file: DescFile): string {
     const { name } = file.proto;
     const isTaken = (this.#files.get(name) ?? file) !== file;

@@ -53,7 +53,7 @@ export class ServerCall implements GrpcCall {
   rawHeaders: readonly string[] = [];
   /** How response messages are compressed. */
   readonly compression: Compression | undefined;
-  /** The handler has begun its response, or failed. The server's own status on a timeout is neither. */
+  /** Whether the handler has begun its response or has failed. A timeout by the server does not set it. */
   headersSent = false;
   readonly #terms: CallTerms;
   readonly #held: HeldBytes;
@@ -159,7 +159,7 @@ export class ServerCall implements GrpcCall {
   /** Ends with what a handler threw, or with an error of the server's own. */
   fail(error: unknown): void {
     const known = error instanceof HoldfastError;
-    if (!known && !this.#isFarewell(error)) {
+    if (!known && !this.#isCancellation(error)) {
       this.#terms.observe?.({ type: 'handler-threw', procedure: this.procedure, error });
     }
     const failure = known ? error : new HoldfastError('internal', 'The service failed to respond.');
@@ -201,7 +201,7 @@ export class ServerCall implements GrpcCall {
   }
 
   /** Whether the error only reflects the caller's cancellation, and so need not be reported. */
-  #isFarewell(error: unknown): boolean {
+  #isCancellation(error: unknown): boolean {
     return this.#ended && this.#signal?.aborted === true && (error as Error | null)?.name === 'AbortError';
   }
 

@@ -89,7 +89,7 @@ async function* one(result: Promise<object>): AsyncGenerator<object> {
   yield await result;
 }
 
-/** Resolves when the stream takes more, or is gone. */
+/** Resolves when the stream is writable again or has closed. */
 function whenWritable(stream: ServerHttp2Stream): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {

@@ -30,7 +30,8 @@ export function readOne(call: ServerCall, take: (message: Buffer) => void): void
   stream.on('end', () => {
     if (call.ended || stream.aborted) return;
     call.received();
-    // What decompression added stays counted until the call ends: it cost the sender nothing.
+    // The bytes added by decompression count as held until the call ends, because they cost the sender
+    // nothing.
     call.holds(Math.max(0, (message?.length ?? 0) - wireBytes));
     if (message !== undefined && reader.unfinishedBytes === 0) take(message);
     else call.fail(new HoldfastError('invalid_argument', 'The call ended in the middle of its message.'));

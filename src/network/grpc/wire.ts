@@ -109,8 +109,8 @@ const unitsMs: Readonly<Record<string, number>> = {
 };
 
 /**
- * `100m` -> 100. Undefined when it is absent or not of the form: at most eight digits and a unit.
- * @internal
+ * Parses `grpc-timeout` to milliseconds: `100m` is 100. Returns undefined unless the value is at most eight
+ * digits and a unit. @internal
  */
 export function parseTimeout(value: unknown): number | undefined {
   if (typeof value !== 'string' || !/^\d{1,8}[HMSmun]$/.test(value)) return undefined;

@@ -50,7 +50,7 @@ export class HeadReader {
   readonly #limits: Http1Limits;
   readonly #names: FieldNames;
   /** `stride` numbers per header: the start and end of its name and of its value, and the name's code. */
-  readonly #places: Int32Array;
+  readonly #offsets: Int32Array;
   readonly #start: number;
   /** The byte class of the start line. A response's reason phrase may contain any text. */
   readonly #lineClass: number;
@@ -61,7 +61,7 @@ export class HeadReader {
   constructor(names: FieldNames, limits: Http1Limits, kind: keyof typeof starts) {
     this.#names = names;
     this.#limits = limits;
-    this.#places = new Int32Array((limits.fieldsMax + 1) * stride);
+    this.#offsets = new Int32Array((limits.fieldsMax + 1) * stride);
     this.#start = starts[kind];
     this.#lineClass = kind === 'response' ? isValue : isLine;
     this.#phase = this.#start;
@@ -88,42 +88,42 @@ export class HeadReader {
     const start = this.#phase <= phase.emptyLine ? this.#skipEmptyLines(bytes, from) : from;
     if (start < 0 || start === bytes.length) return start < 0 ? start : incomplete;
     // Bytes beyond the limit are never examined, so that the error does not depend on how input is split.
-    const room = start + this.#limits.headBytesMax - this.#size;
-    const end = this.#scan(bytes, start, room < bytes.length ? room : bytes.length);
+    const limitAt = start + this.#limits.headBytesMax - this.#size;
+    const end = this.#scan(bytes, start, limitAt < bytes.length ? limitAt : bytes.length);
     if (end === refused) return refused;
-    const stop = end === incomplete ? Math.min(room, bytes.length) : end;
+    const stop = end === incomplete ? Math.min(limitAt, bytes.length) : end;
     const text = bytes.toString('latin1', start, stop);
     this.text = this.text === '' ? text : this.text + text;
     this.#size += stop - start;
     if (end !== incomplete) this.#recognise();
-    else if (stop === room) return this.#refuse(this.#tooLarge());
+    else if (stop === limitAt) return this.#refuse(this.#tooLarge());
     return end;
   }
 
   codeAt(index: number): number {
-    return this.#places[index * stride + 4] as number;
+    return this.#offsets[index * stride + 4] as number;
   }
 
   nameAt(index: number): string {
     const at = index * stride;
-    return this.text.slice(this.#places[at], this.#places[at + 1]).toLowerCase();
+    return this.text.slice(this.#offsets[at], this.#offsets[at + 1]).toLowerCase();
   }
 
   /** Returns a header's value without surrounding white space. */
   valueAt(index: number): string {
     const at = index * stride;
-    return this.text.slice(this.#places[at + 2], this.#places[at + 3]);
+    return this.text.slice(this.#offsets[at + 2], this.#offsets[at + 3]);
   }
 
   /** Whether there is a tab in the value or beside it. */
   hasTabAt(index: number): boolean {
     const at = index * stride;
-    return this.text.slice(this.#places[at + 1], this.#places[at + stride]).includes('\t');
+    return this.text.slice(this.#offsets[at + 1], this.#offsets[at + stride]).includes('\t');
   }
 
   /** Returns the value of the first header with this lower-case name. */
   valueOf(name: string): string | undefined {
-    const places = this.#places;
+    const places = this.#offsets;
     for (let index = 0, at = 0; index < this.fieldCount; index++, at += stride) {
       const length = (places[at + 1] as number) - (places[at] as number);
       if (length === name.length && this.nameAt(index) === name) return this.valueAt(index);
@@ -134,25 +134,25 @@ export class HeadReader {
   /** The lines of all headers whose code is not marked in `dropped`, each with its end. */
   linesWithout(dropped: Uint8Array): string {
     let kept = '';
-    let from = this.#places[0] as number;
+    let from = this.#offsets[0] as number;
     for (let index = 0; index < this.fieldCount; index++) {
       const at = index * stride;
-      if (dropped[this.#places[at + 4] as number] === 0) continue;
-      const lineStart = this.#places[at] as number;
+      if (dropped[this.#offsets[at + 4] as number] === 0) continue;
+      const lineStart = this.#offsets[at] as number;
       if (lineStart > from) kept += this.text.slice(from, lineStart);
-      from = this.#places[at + stride] as number;
+      from = this.#offsets[at + stride] as number;
     }
-    const end = this.#places[this.fieldCount * stride] as number;
+    const end = this.#offsets[this.fieldCount * stride] as number;
     return from < end ? kept + this.text.slice(from, end) : kept;
   }
 
   /** Changes a header's code, for example when Connection names it. */
   recode(index: number, code: number): void {
-    this.#places[index * stride + 4] = code;
+    this.#offsets[index * stride + 4] = code;
   }
 
   #recognise(): void {
-    const places = this.#places;
+    const places = this.#offsets;
     const { text } = this;
     for (let at = 0, index = 0; index < this.fieldCount; index++, at += stride) {
       places[at + 4] = this.#names.codeOf(text, places[at] as number, places[at + 1] as number);
@@ -179,7 +179,7 @@ export class HeadReader {
 
   /** Scans the bytes up to `stop`. Offsets are relative to the head's first byte. */
   #scan(bytes: Buffer, from: number, stop: number): number {
-    const places = this.#places;
+    const places = this.#offsets;
     const shift = this.#size - from;
     let next = this.#phase;
     let place = this.fieldCount * stride;

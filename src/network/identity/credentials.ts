@@ -20,11 +20,16 @@ export interface CredentialsOptions {
 
 /** Identifies the caller of a request by the identity that a gateway has signed for this service. */
 export class Credentials {
-  readonly #passes: TokenVerifier;
+  readonly #identityTokens: TokenVerifier;
   readonly #tokens: TokenVerifier | undefined;
 
   constructor({ service, gateways, clock, tokens }: CredentialsOptions) {
-    this.#passes = new TokenVerifier({ issuer: 'gateway', audience: service, keys: gateways, clock });
+    this.#identityTokens = new TokenVerifier({
+      issuer: 'gateway',
+      audience: service,
+      keys: gateways,
+      clock,
+    });
     this.#tokens =
       tokens && new TokenVerifier({ ...tokens, keys: new KeySource(tokens.keys, clock), clock });
   }
@@ -36,7 +41,7 @@ export class Credentials {
   async identify(headers: IncomingHttpHeaders): Promise<Identity | undefined> {
     const { [identityHeader]: pass, authorization } = headers;
     const tokens = this.#tokens;
-    const signed = typeof pass === 'string' ? this.#passes.verify(pass) : undefined;
+    const signed = typeof pass === 'string' ? this.#identityTokens.verify(pass) : undefined;
     if (tokens === undefined || authorization === undefined) return signed;
     const direct = (): Promise<Identity> =>
       tokens.verify(/^bearer +(\S+)$/i.exec(authorization)?.[1] ?? '');

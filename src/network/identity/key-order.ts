@@ -17,7 +17,8 @@ export function keysInOrder<Key extends KeyAge>(keys: readonly Key[], nowMs: num
 }
 
 /**
- * Whether the next key is due. It is created before it signs. A key dated in the future does not count yet.
+ * Whether the next key should be created, which happens before it starts signing. A key that is dated too far
+ * in the future is ignored.
  */
 export function isKeyDue(keys: readonly KeyAge[], nowMs: number): boolean {
   const times = keys.map(({ createdAtMs }) => createdAtMs);

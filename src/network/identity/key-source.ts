@@ -13,7 +13,7 @@ export class KeySource {
   readonly #retryMs: number;
   #find: JWTVerifyGetKey | undefined;
   #fetching: Promise<void> | undefined;
-  #askedAtMs = Number.NEGATIVE_INFINITY;
+  #fetchedAtMs = Number.NEGATIVE_INFINITY;
   /** When each unknown key caused a fetch. Any client can send one, so those fetches are rate-limited. */
   readonly #missedAtMs = new Map<string | undefined, number>();
   /** Why the latest fetch failed, if it did. */
@@ -27,7 +27,7 @@ export class KeySource {
 
   /** Returns the key that a token names. Rejects if it does not exist or cannot be fetched. */
   readonly keyOf: JWTVerifyGetKey = async (header, token) => {
-    const ageMs = this.#clock.nowMs() - this.#askedAtMs;
+    const ageMs = this.#clock.nowMs() - this.#fetchedAtMs;
     const isDue = ageMs >= (this.#find === undefined ? this.#retryMs : limits.keysKeptMs);
     if (isDue) await this.#refresh();
     const find = this.#find;
@@ -74,7 +74,7 @@ export class KeySource {
   }
 
   async #fetchKeys(): Promise<void> {
-    this.#askedAtMs = this.#clock.nowMs();
+    this.#fetchedAtMs = this.#clock.nowMs();
     try {
       this.#find = keySetOf(await this.#fetch());
       this.#failure = undefined;

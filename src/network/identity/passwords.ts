@@ -23,7 +23,7 @@ interface Hashed {
 }
 
 /**
- * Passwords as argon2id hashes (RFC 9106), each with what it cost in its own text
+ * Hashes passwords with argon2id (RFC 9106). Each hash includes its cost parameters
  * (`$argon2id$v=19$m=19456,t=2,p=1$salt$hash`), so that the cost can change.
  */
 export class Passwords {

@@ -88,7 +88,7 @@ export class SigningKeys {
   }
 
   #storedIn(database: Pick<Queries, 'selectFrom'>): Promise<readonly StoredKey[]> {
-    // An alias in one word is the same with and without a plugin that changes the case of names.
+    // A one-word alias is unaffected by a Kysely plugin that changes the case of names.
     const rows = database.selectFrom(this.#options.table).select(['secret', 'created_at_ms as created']);
     return rows
       .execute()

@@ -26,7 +26,7 @@ export class IdentityTokenCache {
   readonly #issuer: TokenIssuer;
   readonly #clock: Clock;
   /** The map is weak, so tokens are collected together with their identity. */
-  readonly #passes = new WeakMap<Identity, Map<string, Pass>>();
+  readonly #tokens = new WeakMap<Identity, Map<string, Pass>>();
 
   constructor(issuer: TokenIssuer, clock: Clock) {
     this.#issuer = issuer;
@@ -35,7 +35,7 @@ export class IdentityTokenCache {
 
   /** Returns the cached token, or undefined if `make` must be called first. */
   known(identity: Identity, service: string): string | undefined {
-    const pass = this.#passes.get(identity)?.get(service);
+    const pass = this.#tokens.get(identity)?.get(service);
     return pass !== undefined && this.#clock.nowMs() < pass.renewAtMs ? pass.token : undefined;
   }
 
@@ -45,9 +45,9 @@ export class IdentityTokenCache {
     const lifetimeMs = limits.passLifetimeMs;
     const renewAtMs = this.#clock.nowMs() + lifetimeMs - limits.passRenewedBeforeMs;
     const token = await this.#issuer.issue({ user, audience: service, lifetimeMs, claims: own });
-    const passes = this.#passes.get(identity) ?? new Map<string, Pass>();
+    const passes = this.#tokens.get(identity) ?? new Map<string, Pass>();
     passes.set(service, { token, renewAtMs });
-    this.#passes.set(identity, passes);
+    this.#tokens.set(identity, passes);
     return token;
   }
 }

@@ -52,7 +52,7 @@ export class TokenVerifier {
    * them.
    */
   readonly #bad = new Map<string, number>();
-  /** Tokens of these users count only if they were issued after that. */
+  /** The revocation time of each user. Only tokens issued after it are valid. */
   readonly #revoked = new Map<string, number>();
 
   constructor(options: VerifierOptions) {

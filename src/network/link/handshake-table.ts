@@ -32,9 +32,9 @@ export interface HandshakeTableOptions {
 export class HandshakeTable {
   readonly #options: HandshakeTableOptions;
   readonly #channels = new Set<Channel>();
-  readonly #greetings = new Set<PendingConnection>();
+  readonly #pending = new Set<PendingConnection>();
   /** Accepted connections that are not links yet, oldest first. */
-  readonly #strangers = new Map<Channel, PendingConnection>();
+  readonly #accepted = new Map<Channel, PendingConnection>();
   readonly #unwatchFaults: () => void;
   #closed = false;
 
@@ -50,57 +50,57 @@ export class HandshakeTable {
   }
 
   dial(address: string): PendingConnection {
-    const { greeting, channel } = this.#greet(address);
+    const { pending, channel } = this.#createPending(address);
     channel.attach(this.#options.host.network.connect(parseAddress(address), channel));
-    greeting.start(channel);
-    return greeting;
+    pending.start(channel);
+    return pending;
   }
 
   accept(connection: Connection): Channel {
-    const { greeting, channel } = this.#greet(undefined);
-    if (this.#strangers.size >= this.#options.limits.handshakesMax) this.#turnOneAway();
-    this.#strangers.set(channel, greeting);
+    const { pending, channel } = this.#createPending(undefined);
+    if (this.#accepted.size >= this.#options.limits.handshakesMax) this.#evictOne();
+    this.#accepted.set(channel, pending);
     channel.attach(connection);
-    greeting.start(channel);
-    if (this.#closed) greeting.giveUp();
+    pending.start(channel);
+    if (this.#closed) pending.giveUp();
     return channel;
   }
 
   /** Records that the connection has become a link. */
-  admitted(greeting: PendingConnection): void {
-    this.#greetings.delete(greeting);
-    if (greeting.channel !== undefined) this.#strangers.delete(greeting.channel);
+  admitted(pending: PendingConnection): void {
+    this.#pending.delete(pending);
+    if (pending.channel !== undefined) this.#accepted.delete(pending.channel);
   }
 
   /** Aborts the handshakes in progress. */
   close(): void {
     this.#closed = true;
     this.#unwatchFaults();
-    for (const greeting of this.#greetings) greeting.giveUp();
-    this.#greetings.clear();
+    for (const pending of this.#pending) pending.giveUp();
+    this.#pending.clear();
   }
 
   /**
    * Evicts one pending connection for a new one: the oldest without a hello, or else the oldest. Idle
    * unauthenticated connections therefore cannot lock a peer out.
    */
-  #turnOneAway(): void {
-    const strangers = [...this.#strangers];
-    const silent = strangers.find(([, greeting]) => greeting.address === undefined);
-    const [channel, greeting] = must(silent ?? strangers[0], 'a stranger to turn away');
-    this.#strangers.delete(channel);
-    greeting.turnAway();
+  #evictOne(): void {
+    const accepted = [...this.#accepted];
+    const silent = accepted.find(([, pending]) => pending.address === undefined);
+    const [channel, pending] = must(silent ?? accepted[0], 'a stranger to turn away');
+    this.#accepted.delete(channel);
+    pending.turnAway();
   }
 
-  #greet(expected: string | undefined): {
-    readonly greeting: PendingConnection;
+  #createPending(expected: string | undefined): {
+    readonly pending: PendingConnection;
     readonly channel: Channel;
   } {
     const { host, limits, owner, mac, seen, onInput, onEmpty } = this.#options;
     const { connectMs, handshakeMs } = limits;
     const role = expected === undefined ? 'acceptor' : 'dialler';
     const handshake = new Handshake({ role, own: this.#hello(), expected, mac, seen });
-    const greeting = new PendingConnection({
+    const pending = new PendingConnection({
       handshake,
       owner,
       expected,
@@ -113,18 +113,18 @@ export class HandshakeTable {
       limits,
       dialled: expected !== undefined,
       address: expected,
-      user: greeting,
+      user: pending,
       onInput,
       onGone: (gone) => {
         this.#channels.delete(gone);
-        this.#greetings.delete(greeting);
-        this.#strangers.delete(gone);
+        this.#pending.delete(pending);
+        this.#accepted.delete(gone);
         if (this.#channels.size === 0) onEmpty();
       },
     });
-    this.#greetings.add(greeting);
+    this.#pending.add(pending);
     this.#channels.add(channel);
-    return { greeting, channel };
+    return { pending, channel };
   }
 
   #hello(): Hello {

@@ -3,8 +3,8 @@ import type { LinkLimits } from './limits.ts';
 import type { Session } from './session.ts';
 
 /**
- * One timer for the heartbeats and silences of all links of a process. When it fires much too late this
- * process did not run: no link is blamed for that, and what has arrived meanwhile is read first.
+ * One timer for the heartbeats and silence checks of all links of a process. If it fires much too late, this
+ * process was paused: no peer counts as silent for that time, and pending input is read first.
  */
 export class HeartbeatTimer {
   readonly #clock: Clock;

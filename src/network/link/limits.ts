@@ -19,7 +19,8 @@ export const limits = {
   /** The backoff after a refusal that a quick retry will not change, such as a wrong key. */
   refusedRetryMs: 2_000,
   /**
-   * Caps that backoff, which also applies, doubling each time, when a peer closes a link before it is stable.
+   * The cap on the backoff when a peer repeatedly closes a link before it is stable. That backoff starts at
+   * `refusedRetryMs` and doubles each time.
    */
   closedRetryMaxMs: 8_000,
   /** A link that stays up for this long resets the backoff. */

@@ -29,7 +29,7 @@ export interface LinksOptions {
   readonly listener: LinkListener;
   readonly limits?: Partial<LinkLimits> | undefined;
   readonly observe?: Observe<LinkEvent> | undefined;
-  /** The versions it speaks; those of wire.ts unless a test says otherwise. */
+  /** The supported protocol versions. Only tests override those of wire.ts. */
   readonly versions?: { readonly min: number; readonly max: number } | undefined;
 }
 
@@ -39,7 +39,7 @@ export class Links {
   readonly #limits: LinkLimits;
   readonly #observe: Observe<LinkEvent>;
   readonly #heartbeatTimer: HeartbeatTimer;
-  readonly #reception: HandshakeTable;
+  readonly #handshakes: HandshakeTable;
   readonly #links = new Map<string, PeerLink>();
   #adoptions = 0;
   #closed = false;
@@ -63,7 +63,7 @@ export class Links {
       this.#observe({ type: 'paused', pausedMs });
       listener.paused?.(pausedMs);
     });
-    this.#reception = new HandshakeTable({
+    this.#handshakes = new HandshakeTable({
       host,
       limits,
       address,
@@ -71,7 +71,7 @@ export class Links {
       versions,
       hello: hello ?? (() => new Uint8Array(0)),
       mac: clusterKey === undefined ? undefined : (bytes) => hmacs(clusterKey, bytes),
-      seen: (peer, life) => seenOf(this.#links.get(peer)?.seen, life),
+      seen: (peer, incarnation) => seenOf(this.#links.get(peer)?.seen, incarnation),
       owner: this.#owner(),
       onInput: () => this.#heartbeatTimer.catchUp(),
       onEmpty: () => this.#gone(),
@@ -104,7 +104,7 @@ export class Links {
 
   /** Takes over a connection that has begun with, or may yet begin with, the magic. */
   accept(connection: Connection): ConnectionHandlers {
-    return this.#reception.accept(connection);
+    return this.#handshakes.accept(connection);
   }
 
   /** Returns the links that are up or wanted. */
@@ -112,16 +112,18 @@ export class Links {
     return [...this.#links.values()].filter((link) => !link.closed);
   }
 
-  /** Closes every link. `done` is called once all connections are gone, within `closeMs` and a little. */
+  /**
+   * Closes every link. `done` is called once all connections are closed, which takes about `closeMs` at most.
+   */
   close(done?: () => void): void {
     const { clock } = this.#options.host;
     this.#done = done;
     if (!this.#closed) {
       this.#closed = true;
-      this.#reception.close();
+      this.#handshakes.close();
       for (const link of [...this.#links.values()]) link.close();
     }
-    if (this.#reception.isEmpty) clock.setTimer(0, () => this.#gone());
+    if (this.#handshakes.isEmpty) clock.setTimer(0, () => this.#gone());
   }
 
   #gone(): void {
@@ -142,7 +144,7 @@ export class Links {
       listener,
       observe: this.#observe,
       heartbeatTimer: this.#heartbeatTimer,
-      dial: () => this.#reception.dial(address),
+      dial: () => this.#handshakes.dial(address),
       onForgotten: (forgotten) => {
         if (this.#links.get(address) === forgotten) this.#links.delete(address);
       },
@@ -153,15 +155,15 @@ export class Links {
 
   #owner(): PendingConnectionOwner {
     return {
-      judge: (greeting, peer, seen) => this.#judge(greeting, peer, seen),
-      settled: (greeting, peer, number) => this.#settled(greeting, peer, number),
-      refused: (greeting, refusal, there) => this.#refused(greeting, refusal, there),
-      failed: (greeting) => this.#dialler(greeting)?.dialFailed(greeting, false),
+      judge: (pending, peer, seen) => this.#judge(pending, peer, seen),
+      settled: (pending, peer, number) => this.#settled(pending, peer, number),
+      refused: (pending, refusal, there) => this.#refused(pending, refusal, there),
+      failed: (pending) => this.#dialler(pending)?.dialFailed(pending, false),
     };
   }
 
   /** Adopts or refuses a connection for which this side is the arbiter. */
-  #judge(_greeting: PendingConnection, peer: Introduction, seen: number): number | Refusal {
+  #judge(_pending: PendingConnection, peer: Introduction, seen: number): number | Refusal {
     const link = this.#links.get(peer.address);
     if (!adopts(link?.present, { session: peer.session, seen })) {
       return { reason: 'duplicate', why: 'There is a link already.' };
@@ -172,9 +174,9 @@ export class Links {
     return ++this.#adoptions;
   }
 
-  #settled(greeting: PendingConnection, peer: Introduction, number: number): void {
-    this.#reception.admitted(greeting);
-    const channel = must(greeting.channel, 'the channel of a handshake');
+  #settled(pending: PendingConnection, peer: Introduction, number: number): void {
+    this.#handshakes.admitted(pending);
+    const channel = must(pending.channel, 'the channel of a handshake');
     const link = this.#links.get(peer.address) ?? this.#add(peer.address);
     if (link === undefined) {
       channel.destroy();
@@ -185,7 +187,7 @@ export class Links {
       const adoption = { session: peer.session, number };
       if (!follows(link.seen, adoption)) {
         channel.destroy();
-        link.dialFailed(greeting, false);
+        link.dialFailed(pending, false);
         return;
       }
       link.seen = adoption;
@@ -198,20 +200,18 @@ export class Links {
     return { reason: 'busy', why };
   }
 
-  #refused(greeting: PendingConnection, refusal: Refusal, there: boolean): void {
-    const { address } = greeting;
+  #refused(pending: PendingConnection, refusal: Refusal, there: boolean): void {
+    const { address } = pending;
     const { reason, why } = refusal;
-    const link = this.#dialler(greeting);
+    const link = this.#dialler(pending);
     const isNews = link === undefined ? reason !== 'duplicate' : link.isNews(refusal, there);
     if (isNews) this.#observe({ type: 'refused', address, there, reason, why });
-    link?.dialFailed(greeting, isLasting(reason));
+    link?.dialFailed(pending, isLasting(reason));
   }
 
   /** Returns the link that dialled this connection, if any. */
-  #dialler(greeting: PendingConnection): PeerLink | undefined {
-    return greeting.dialled && greeting.address !== undefined
-      ? this.#links.get(greeting.address)
-      : undefined;
+  #dialler(pending: PendingConnection): PeerLink | undefined {
+    return pending.dialled && pending.address !== undefined ? this.#links.get(pending.address) : undefined;
   }
 }
 

@@ -141,7 +141,7 @@ export class PeerLink implements Link {
       clock,
       limits,
       peer,
-      onBroken: (reason) => this.#fall(reason),
+      onBroken: (reason) => this.#onSessionEnded(reason),
       onSilent: () => this.#silent(),
       onHeard: (silentMs) => this.#onReceived(silentMs),
     });
@@ -152,12 +152,12 @@ export class PeerLink implements Link {
     this.#upMs = clock.nowMs();
     this.#lastRefusal = '';
     heartbeatTimer.add(session);
-    this.#tellUp(this.#peer);
+    this.#reportUp(this.#peer);
   }
 
   /** Handles the failure of the dial in flight. */
-  dialFailed(greeting: PendingConnection, lasting: boolean): void {
-    if (this.#dial !== greeting) return;
+  dialFailed(pending: PendingConnection, lasting: boolean): void {
+    if (this.#dial !== pending) return;
     this.#dial = undefined;
     this.#step({ type: 'failed', lasting, random: this.#options.random() });
   }
@@ -175,7 +175,7 @@ export class PeerLink implements Link {
   }
 
   /** Handles a session that has broken or that the peer has closed. */
-  #fall(reason: DownReason): void {
+  #onSessionEnded(reason: DownReason): void {
     const { clock, random, onForgotten } = this.#options;
     const stoodMs = clock.nowMs() - this.#upMs;
     this.#step({ type: 'down', stoodMs, closed: reason.kind === 'closed', random: random() });
@@ -218,7 +218,7 @@ export class PeerLink implements Link {
     }
   }
 
-  #tellUp(peer: Peer): void {
+  #reportUp(peer: Peer): void {
     const { listener, observe } = this.#options;
     const { address, session, version, proved, number } = peer;
     observe({ type: 'up', address, session, version, proved, number });

@@ -8,12 +8,12 @@ import type { DownReason } from './link.ts';
 /** Receives the result of a handshake. */
 export interface PendingConnectionOwner {
   /** The verdict of the arbiter: the number of its adoption, or why it refuses. */
-  judge(greeting: PendingConnection, peer: Introduction, seen: number): number | Refusal;
+  judge(pending: PendingConnection, peer: Introduction, seen: number): number | Refusal;
   /** Transfers the channel to the owner. */
-  settled(greeting: PendingConnection, peer: Introduction, number: number): void;
-  refused(greeting: PendingConnection, refusal: Refusal, there: boolean): void;
+  settled(pending: PendingConnection, peer: Introduction, number: number): void;
+  refused(pending: PendingConnection, refusal: Refusal, there: boolean): void;
   /** The connection failed or broke before the handshake began. */
-  failed(greeting: PendingConnection, reason: DownReason): void;
+  failed(pending: PendingConnection, reason: DownReason): void;
 }
 
 export interface PendingConnectionOptions {
@@ -35,7 +35,7 @@ export class PendingConnection implements ChannelUser {
   #channel: Channel | undefined;
   #timer: Timer | undefined;
   #address: string | undefined;
-  #stands = false;
+  #isConnected = false;
   #over = false;
 
   constructor(options: PendingConnectionOptions) {
@@ -83,7 +83,7 @@ export class PendingConnection implements ChannelUser {
 
   opened(): void {
     const { handshakeMs, setTimer } = this.#options;
-    this.#stands = true;
+    this.#isConnected = true;
     this.#timer?.cancel();
     this.#timer = setTimer(handshakeMs, () => this.#tooSlow());
     this.#step({ type: 'start' });
@@ -101,7 +101,7 @@ export class PendingConnection implements ChannelUser {
   }
 
   #tooSlow(): void {
-    if (this.#stands) this.refuse({ reason: 'timeout', why: 'The handshake was not over in time.' });
+    if (this.#isConnected) this.refuse({ reason: 'timeout', why: 'The handshake was not over in time.' });
     else {
       this.#channel?.destroy();
       this.broke({ kind: 'lost', message: 'The connection did not stand in time.' });

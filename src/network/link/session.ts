@@ -33,8 +33,8 @@ export interface SessionOptions {
 }
 
 /**
- * A link while it is up: one connection, from the end of its handshake. Invariant: once it is over the
- * listener gets nothing of it any more, and every request and stream of it ends.
+ * One connection of a link, from the end of its handshake. Invariant: once the session has ended, the
+ * listener gets no further input from it, and all its requests and streams end.
  */
 export class Session implements ChannelUser {
   readonly liveness: Liveness;

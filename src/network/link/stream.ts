@@ -17,8 +17,8 @@ export interface StreamOwner {
 }
 
 /**
- * One end of a stream. Invariant: `closed` is the last call to its handlers, and is made once. On the side
- * that accepts it nothing is called before it has handlers.
+ * One end of a stream. Invariants: `closed` is the last call to its handlers, and is made once; on the
+ * accepting side, no callback is made before the handlers are set.
  */
 export class OpenStream implements LinkStream {
   readonly link: Link;

@@ -25,7 +25,9 @@ export const limits = {
    */
   massExpiryMin: 4,
   massExpiryHoldMs: 30_000,
-  /** Once most of them are back, the others get this long: the longest backoff and a renewal. */
+  /**
+   * The grace period for the remaining instances once most have renewed: the longest backoff plus a renewal.
+   */
   massExpiryRecoverMs: 4_000,
   instancesMax: 10_000,
   /** One instance as JSON. Legal metadata fits in full, if it is plain text. */
@@ -33,8 +35,9 @@ export const limits = {
   /** All listed instances as JSON. Beyond that none is added, so that any client can read a snapshot. */
   listBytesMax: 8 * 1024 * 1024,
   /**
-   * Changes kept for watchers that resume, and at times twice as many. Older ones get a snapshot. The
-   * longest replay, of instanceBytesMax each, has to fit watchersUnreadBytesMax.
+   * The minimum number of changes kept for watchers that resume; up to twice as many are kept between trims.
+   * A watcher that is further behind gets a snapshot. The longest replay, at `instanceBytesMax` per change,
+   * must fit in `watchersUnreadBytesMax`.
    */
   historyMax: 2_048,
   /**
@@ -75,13 +78,14 @@ export const limits = {
   /** Timeout from opening a watch stream to the first byte of its response. */
   openTimeoutMs: 1_000,
   /**
-   * A watcher that knows nothing waits this long for any registry before it says `unreachable`. Well above
-   * openTimeoutMs: a busy process may hear nothing in its first second.
+   * How long a watcher without a list waits for any registry before it reports `unreachable`. It is well
+   * above `openTimeoutMs`, because a busy process may read no input in its first second.
    */
   askingMs: 3_000,
   /**
-   * After a reconnect, what the registry does not (yet) list is kept for so many of its keep-alives: three
-   * whole renewal intervals, measured by the registry itself, however late its stream arrives.
+   * After a reconnect, instances that the registry does not list yet are kept for this many of its
+   * keep-alives. That spans three renewal intervals on the registry's own clock, however late its stream
+   * arrives.
    */
   confirmBeats: 5,
   /** A timer that fires this late means that the process was paused. */

@@ -19,11 +19,11 @@ export interface RegistryStore {
    */
   list(service: string | undefined, done: (outcome: ListOutcome) => void): void;
   /**
-   * Sends frames to `send`, of one service or of all: first what changed after `from`, or a snapshot when
-   * that is not known any more or would be longer; then `alive` or `settled` if there was no snapshot; then
-   * every change. No change is left out or repeated; a store that lost the thread sends another snapshot
-   * instead. The result ends it. When the store itself cannot go on, it calls `end`, at once where it
-   * cannot even begin, and sends no more.
+   * Sends the frames of one service, or of all, to `send`. It starts with the changes after `from` and then
+   * `alive` or `settled`, or with a snapshot if those changes are no longer known or would be longer. Every
+   * later change follows once; a store that has missed some sends another snapshot instead. If the store
+   * cannot start or continue the watch, it calls `end` and sends nothing more. Returns a function that ends
+   * the watch.
    */
   watch(request: WatchRequest, send: (frame: WatchFrame) => void, end: (why: string) => void): () => void;
   close(): void;

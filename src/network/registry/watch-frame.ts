@@ -21,7 +21,7 @@ export type Change =
       readonly service: string;
       readonly id: string;
       readonly incarnation: string;
-      /** withdrawn: the instance or an operator took it out; expired: nothing was heard of it. */
+      /** `withdrawn`: the instance or an operator deregistered it. `expired`: its lease was not renewed. */
       readonly why: 'withdrawn' | 'expired';
     };
 

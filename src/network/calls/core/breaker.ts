@@ -21,19 +21,19 @@ export class Breaker {
 
   /** Opens for base x 2^n, at most the cap, and up to a quarter longer. Returns for how long, in ms. */
   open(why: string, nowMs: number, random: number): number {
-    if (this.state === 'closed') this.#forgive(nowMs);
+    if (this.state === 'closed') this.#decayBackoff(nowMs);
     const plainMs = Math.min(limits.ejectionMaxMs, limits.ejectionBaseMs * 2 ** this.#openings);
     const forMs = Math.min(limits.ejectionMaxMs, plainMs * (1 + limits.ejectionJitter * random));
     if (plainMs < limits.ejectionMaxMs) this.#openings += 1;
     this.why = why;
     this.probeAtMs = nowMs + forMs;
-    this.#turn('open');
+    this.#transition('open');
     return forMs;
   }
 
   close(nowMs: number): void {
     this.#closedAtMs = nowMs;
-    this.#turn('closed');
+    this.#transition('closed');
   }
 
   /** Whether a call may be the probe. A non-retryable call is used only if no retryable one has come. */
@@ -44,25 +44,25 @@ export class Breaker {
 
   startProbe(): void {
     assert(this.state !== 'closed' && !this.isProbing, 'one probe at a time, and only while open');
-    this.#turn('half-open');
+    this.#transition('half-open');
     this.isProbing = true;
   }
 
   /** Releases a probe that was inconclusive. Another call may probe after a short pause. */
   freeProbe(nowMs: number): void {
     assert(this.isProbing, 'a probe is freed once');
-    this.#turn('open');
+    this.#transition('open');
     this.probeAtMs = Math.max(this.probeAtMs, nowMs + limits.probePauseMs);
   }
 
-  #turn(state: Breaker['state']): void {
+  #transition(state: Breaker['state']): void {
     this.state = state;
     this.isProbing = false;
     this.epoch += 1;
   }
 
   /** Time without failures reduces the backoff from earlier openings. */
-  #forgive(nowMs: number): void {
+  #decayBackoff(nowMs: number): void {
     const quietMs = nowMs - this.#closedAtMs;
     this.#openings = Math.max(0, this.#openings - Math.floor(quietMs / limits.ejectionForgivenMs));
   }

@@ -12,7 +12,7 @@ function earn(budget: RetryBudget, calls: number, nowMs: number): void {
 }
 
 describe('retry budget', () => {
-  it('starts with the tokens of the first second as an advance', () => {
+  it('allows ten retries at once at the start, and deducts them from the first second', () => {
     const budget = new RetryBudget();
     earn(budget, 1, 0);
     expect(spendAll(budget, 0)).toBe(10);

@@ -17,7 +17,7 @@ export class RetryBudget {
   /** Deposits the share of a retry that one call earns. */
   earn(nowMs: number): void {
     this.#filledAtMs ??= nowMs + 1_000;
-    if (nowMs >= this.#periodEndsAtMs) this.#turn(nowMs);
+    if (nowMs >= this.#periodEndsAtMs) this.#startPeriod(nowMs);
     this.#earned += limits.retryBudgetShare;
     this.#tokens = Math.min(this.#cap, this.#tokens + limits.retryBudgetShare);
   }
@@ -42,7 +42,7 @@ export class RetryBudget {
     return limits.retryBudgetSavedMin + this.#earned + this.#earnedBefore;
   }
 
-  #turn(nowMs: number): void {
+  #startPeriod(nowMs: number): void {
     const isNext = nowMs < this.#periodEndsAtMs + limits.retryBudgetPeriodMs;
     this.#earnedBefore = isNext ? this.#earned : 0;
     this.#earned = 0;

@@ -53,14 +53,14 @@ export class Endpoint {
     this.#rampEndsMs = nowMs + limits.slowStartMs;
   }
 
-  /** Returns the share of a full load that the instance should get, in (0, 1]. */
+  /** Returns the effective weight: the share of a full load that the instance should get, in (0, 1]. */
   appetite(nowMs: number): number {
     if (nowMs >= this.#rampEndsMs) return this.share;
     const ramp = 1 - (this.#rampEndsMs - nowMs) / limits.slowStartMs;
     return this.share * Math.max(limits.slowStartMin, ramp);
   }
 
-  /** The appetite for balancers that ignore the score. It is reduced for a while after a failure. */
+  /** The effective weight for balancers that ignore the score. It is reduced for a while after a failure. */
   appetiteAfterFailures(nowMs: number): number {
     const sinceMs = nowMs - this.#failedAtMs;
     if (sinceMs >= limits.penaltyFeltMs) return this.appetite(nowMs);

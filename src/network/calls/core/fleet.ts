@@ -31,10 +31,10 @@ export interface FleetSettings {
 }
 
 /**
- * The instances of one service, and which of them the next attempt goes to.
+ * Holds the instances of one service, and chooses the one for the next attempt.
  *
- * Invariants: at most half of those that take calls are ejected, and never the last that can be reached; an
- * ejected one gets nothing but its probe; one that is full gets nothing more.
+ * Invariants: at most half of the eligible instances are ejected, and never the last reachable one; an
+ * ejected instance gets only its probe; an instance at its in-flight limit gets no further call.
  */
 export class Fleet {
   readonly #prng: Prng;
@@ -50,11 +50,11 @@ export class Fleet {
   #preferred: readonly Endpoint[] = [];
   #usable: readonly Endpoint[] = [];
   /** Zone preference is off until then, because most calls to the local zone fail. */
-  #anywhereUntilMs = Number.NEGATIVE_INFINITY;
+  #ignoreZoneUntilMs = Number.NEGATIVE_INFINITY;
   /** The reason for the latest choice. */
   chosenBy: ChosenBy;
   /** The instances that the latest choice may have skipped. */
-  #inTheWay: readonly Endpoint[] = [];
+  #skipped: readonly Endpoint[] = [];
 
   constructor(
     options: FleetSettings & {
@@ -81,7 +81,7 @@ export class Fleet {
     this.#balance = settings.balance;
     this.#balancer = createBalancer(settings.balance, this.#prng);
     this.#balancer.know(this.eligible);
-    this.#sort();
+    this.#partition();
   }
 
   get endpoints(): ReadonlyMap<string, Endpoint> {
@@ -100,24 +100,24 @@ export class Fleet {
   know(instances: readonly Instance[], nowMs: number): void {
     this.#roster.know(instances, nowMs);
     this.#balancer.know(this.eligible);
-    this.#sort();
+    this.#partition();
     this.#restoreSurplus(nowMs);
   }
 
   forget(): void {
     this.#roster.forget();
-    this.#sort();
+    this.#partition();
   }
 
   /** The instance for the next attempt: `busy` when those left are full, undefined when none is left. */
   choose(call: Chooser, nowMs: number): Endpoint | 'busy' | undefined {
-    this.#inTheWay = this.#ejected;
+    this.#skipped = this.#ejected;
     // A call that has failed once, or is late, needs an instance that is known to be healthy.
     const mayProbe = this.#ejected.length > 0 && call.tried === undefined;
     const probed = mayProbe ? this.#probedBy(call, nowMs) : undefined;
     if (probed !== undefined) return probed;
     this.chosenBy = this.#balance;
-    const candidates = nowMs < this.#anywhereUntilMs ? this.#usable : this.#preferred;
+    const candidates = nowMs < this.#ignoreZoneUntilMs ? this.#usable : this.#preferred;
     if (candidates.length > 0) {
       const picked = this.#balancer.pick(candidates, nowMs, call.terms.key);
       if (this.#obstacle(picked, call, nowMs) === undefined) return this.#chosen(picked, nowMs);
@@ -147,7 +147,7 @@ export class Fleet {
     this.#judgeZone(nowMs);
     if (!isSuspect(endpoint)) return;
     if (!this.#canSpare(endpoint, nowMs)) {
-      this.#reinforce(endpoint, nowMs);
+      this.#restoreIfAllSilent(endpoint, nowMs);
       return;
     }
     const why = troubleOf(endpoint, this.#peersOf(endpoint, nowMs));
@@ -155,11 +155,11 @@ export class Fleet {
   }
 
   /** When all non-ejected instances are silent, an ejected one may have recovered. */
-  #reinforce(silent: Endpoint, nowMs: number): void {
+  #restoreIfAllSilent(silent: Endpoint, nowMs: number): void {
     if (silent.silences < limits.silencesInARow) return;
     const speaks = (other: Endpoint): boolean =>
       isReachable(other, nowMs) && other.silences < limits.silencesInARow;
-    if (!this.eligible.some(speaks)) this.#restoreForWant(this.#ejected, nowMs);
+    if (!this.eligible.some(speaks)) this.#restoreAsLastResort(this.#ejected, nowMs);
   }
 
   #peersOf(endpoint: Endpoint, nowMs: number): Counts {
@@ -171,7 +171,7 @@ export class Fleet {
   #judgeZone(nowMs: number): void {
     if (this.#preferred.length === this.#usable.length) return;
     const { good, bad } = countsOf(this.#preferred, nowMs);
-    if (bad >= limits.zoneFailuresMin && bad > good) this.#anywhereUntilMs = nowMs + limits.zoneAvoidedMs;
+    if (bad >= limits.zoneFailuresMin && bad > good) this.#ignoreZoneUntilMs = nowMs + limits.zoneAvoidedMs;
   }
 
   /** Ejects an instance whose address another service has taken. */
@@ -196,7 +196,7 @@ export class Fleet {
   /** Lists why other instances were skipped. Returns undefined, at no cost, while all are healthy. */
   passedOver(call: Chooser, chosen: Endpoint, nowMs: number): readonly PassedOver[] | undefined {
     let passed: PassedOver[] | undefined;
-    for (const endpoint of this.#inTheWay) {
+    for (const endpoint of this.#skipped) {
       if (endpoint === chosen) continue;
       const why = this.#obstacle(endpoint, call, nowMs);
       if (why === undefined) continue;
@@ -243,10 +243,10 @@ export class Fleet {
 
   /** The slow path, for when the balancer's first choice is unusable. */
   #search(call: Chooser, nowMs: number): Endpoint | 'busy' | undefined {
-    this.#inTheWay = this.eligible;
+    this.#skipped = this.eligible;
     let left = this.eligible.filter((endpoint) => !isTried(endpoint, call));
     const canReach = (endpoint: Endpoint): boolean => isReachable(endpoint, nowMs);
-    if (this.#ejected.length > 0 && !this.eligible.some(canReach)) this.#restoreForWant(left, nowMs);
+    if (this.#ejected.length > 0 && !this.eligible.some(canReach)) this.#restoreAsLastResort(left, nowMs);
     left = left.filter(({ isEjected }) => !isEjected);
     if (left.length === 0) return undefined;
     const reachable = left.filter(({ avoidUntilMs }) => nowMs >= avoidUntilMs);
@@ -254,7 +254,7 @@ export class Fleet {
     if (free.length === 0) return 'busy';
     if (reachable.length === 0) this.chosenBy = 'last-resort';
     // A call that failed in the local zone has a better chance in another.
-    const isNearGood = call.tried === undefined && nowMs >= this.#anywhereUntilMs;
+    const isNearGood = call.tried === undefined && nowMs >= this.#ignoreZoneUntilMs;
     const near = isNearGood ? free.filter((endpoint) => this.#preferred.includes(endpoint)) : [];
     return this.#chosen(this.#balancer.pick(near.length > 0 ? near : free, nowMs, call.terms.key), nowMs);
   }
@@ -264,7 +264,7 @@ export class Fleet {
   }
 
   /** Restores an ejected instance when all others refuse connections: a flaky one is better than none. */
-  #restoreForWant(left: readonly Endpoint[], nowMs: number): void {
+  #restoreAsLastResort(left: readonly Endpoint[], nowMs: number): void {
     const soonest = soonestProbed(left.filter((endpoint) => isRestorable(endpoint, nowMs)));
     if (soonest !== undefined) this.#restore(soonest, 'no other instance responds', nowMs);
   }
@@ -281,13 +281,13 @@ export class Fleet {
     endpoint.recent.clear();
     endpoint.silences = 0;
     endpoint.warmUp(nowMs);
-    this.#sort();
+    this.#partition();
     this.#report({ type: 'restored', instance: endpoint.instance.id, why });
   }
 
   #eject(endpoint: Endpoint, why: string, nowMs: number): void {
     const forMs = endpoint.breaker.open(why, nowMs, this.#prng.fraction());
-    this.#sort();
+    this.#partition();
     const { id: instance, host, port } = endpoint.instance;
     this.#report({ type: 'ejected', instance, address: authorityOf({ host, port }), why, forMs });
   }
@@ -303,11 +303,11 @@ export class Fleet {
     return this.eligible.some((other) => other !== endpoint && isReachable(other, nowMs));
   }
 
-  #sort(): void {
+  #partition(): void {
     this.#ejected = this.eligible.filter(({ isEjected }) => isEjected);
     this.#usable =
       this.#ejected.length === 0 ? this.eligible : this.eligible.filter(({ isEjected }) => !isEjected);
-    // A key belongs to one instance, wherever its callers are.
+    // Ring-hash ignores zones, so that callers in all zones map a key to the same instance.
     const isByKey = this.#balance === 'ring-hash';
     this.#preferred = isByKey ? this.#usable : preferredZone(this.#usable, this.eligible, this.#zone);
   }

@@ -32,14 +32,15 @@ export class OutcomeRecorder {
     }
     if (provablyUnsent(outcome)) {
       endpoint.refused(attempt.sentAtMs, nowMs);
-      // The instance is skipped anyway, and is retried sooner than an ejected one.
+      // A refused probe counts as failed. Any other refusal only backs off, which ends sooner than an
+      // ejection.
       if (attempt.isProbe) this.#fleet.probed(endpoint, false, 'it cannot be reached', nowMs);
       else if (outcome.type === 'failed' && outcome.error instanceof Misdirected)
         this.#fleet.misdirected(endpoint, nowMs);
       return;
     }
     endpoint.reached(nowMs);
-    if (outcome.type === 'failed') this.#bad(attempt, 'it broke off', nowMs);
+    if (outcome.type === 'failed') this.#recordFailure(attempt, 'it broke off', nowMs);
     else this.#onResponse(attempt, outcome, nowMs);
   }
 
@@ -48,11 +49,11 @@ export class OutcomeRecorder {
     if (isStale(attempt)) return;
     const { endpoint, isProbe } = attempt;
     endpoint.reached(nowMs);
-    this.#quick(attempt, nowMs);
+    this.#recordLatency(attempt, nowMs);
     if (isProbe) this.#fleet.probed(endpoint, true, '', nowMs);
   }
 
-  #quick({ endpoint, sentAtMs }: Attempt<unknown>, nowMs: number): void {
+  #recordLatency({ endpoint, sentAtMs }: Attempt<unknown>, nowMs: number): void {
     const latencyMs = nowMs - sentAtMs;
     endpoint.latency.sample(latencyMs, nowMs);
     this.#attemptTimeout.answered(latencyMs, nowMs);
@@ -64,7 +65,7 @@ export class OutcomeRecorder {
     // The service may have become slower as a whole.
     if (!attempt.isResponding) this.#attemptTimeout.answered(nowMs - attempt.sentAtMs, nowMs);
     attempt.endpoint.silent(attempt.sentAtMs, nowMs);
-    this.#bad(attempt, 'it did not respond in time', nowMs);
+    this.#recordFailure(attempt, 'it did not respond in time', nowMs);
   }
 
   /** Records an abandoned attempt. Returns true if it counts against the instance as a timeout. */
@@ -109,30 +110,31 @@ export class OutcomeRecorder {
     const { call, endpoint } = attempt;
     switch (outcome.verdict) {
       case 'ok':
-        // The headers gave the latency. A stream without them gives none: a watch may be silent for hours.
-        if (!attempt.isResponding && call.terms.isStream !== true) this.#quick(attempt, nowMs);
-        this.#good(attempt, nowMs);
+        // A streamed response recorded its latency at the headers. A stream without headers records none,
+        // because a watch may be silent for hours.
+        if (!attempt.isResponding && call.terms.isStream !== true) this.#recordLatency(attempt, nowMs);
+        this.#recordSuccess(attempt, nowMs);
         return;
       case 'limited':
         endpoint.failed(nowMs);
-        this.#good(attempt, nowMs);
+        this.#recordSuccess(attempt, nowMs);
         return;
       case 'overloaded':
         if (outcome.retryAfterMs !== undefined) endpoint.avoidFor(outcome.retryAfterMs, nowMs);
-        this.#bad(attempt, 'it refused to work', nowMs);
+        this.#recordFailure(attempt, 'it refused to work', nowMs);
         return;
       case 'failed':
-        this.#bad(attempt, 'it responded with an error', nowMs);
+        this.#recordFailure(attempt, 'it responded with an error', nowMs);
     }
   }
 
-  #good(attempt: Attempt<unknown>, nowMs: number): void {
+  #recordSuccess(attempt: Attempt<unknown>, nowMs: number): void {
     const { endpoint } = attempt;
     if (attempt.isProbe) this.#fleet.probed(endpoint, true, '', nowMs);
     endpoint.recent.record(true, attempt.sentAtMs, nowMs);
   }
 
-  #bad(attempt: Attempt<unknown>, why: string, nowMs: number): void {
+  #recordFailure(attempt: Attempt<unknown>, why: string, nowMs: number): void {
     const { call, endpoint } = attempt;
     const isEcho = call.hasFailed;
     call.hasFailed = true;

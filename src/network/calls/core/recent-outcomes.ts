@@ -11,7 +11,7 @@ export class RecentOutcomes {
    * failure, so attempts that fail together in one stall or on one connection count once.
    */
   badInARow = 0;
-  #rowGrewAtMs = Number.NEGATIVE_INFINITY;
+  #streakGrewAtMs = Number.NEGATIVE_INFINITY;
   readonly #good = new Uint32Array(limits.outcomesSlices);
   readonly #bad = new Uint32Array(limits.outcomesSlices);
   #slice = Number.NEGATIVE_INFINITY;
@@ -24,9 +24,9 @@ export class RecentOutcomes {
     if (isGood) this.good += 1;
     else this.bad += 1;
     if (isGood) this.badInARow = 0;
-    else if (this.badInARow === 0 || sentAtMs >= this.#rowGrewAtMs) {
+    else if (this.badInARow === 0 || sentAtMs >= this.#streakGrewAtMs) {
       this.badInARow += 1;
-      this.#rowGrewAtMs = nowMs;
+      this.#streakGrewAtMs = nowMs;
     }
   }
 

@@ -51,7 +51,7 @@ export class RetryPolicy {
     attempt.patienceMs = patienceMs ?? timeout.attemptMs(remainingMs, nowMs);
     if (attemptTimeoutMs !== undefined) attempt.dueMs = nowMs + attemptTimeoutMs;
     else if (patienceMs !== undefined || this.mayMove(call)) attempt.dueMs = nowMs + attempt.patienceMs;
-    // The first attempt only: one that is sent later has waited enough already.
+    // Only the first attempt is hedged, because a retry has already been delayed.
     const isHedged = hedge === true && call.attempts === 1 && this.mayMove(call);
     call.hedgeAtMs = isHedged ? nowMs + timeout.hedgeAfterMs(remainingMs, nowMs) : Number.POSITIVE_INFINITY;
   }

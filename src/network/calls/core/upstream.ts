@@ -159,9 +159,10 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
   }
 
   #place(call: Call<Token>, chosen: Endpoint | 'busy' | undefined, nowMs: number): Effects<Token> {
-    if (chosen === undefined) return this.#giveBack(call, nobody(this.#service, this.#view));
+    if (chosen === undefined) return this.#deliverOrFail(call, nobody(this.#service, this.#view));
     if (chosen !== 'busy') return [this.#send(call, chosen, nowMs)];
-    if (!this.#queue.add(call)) return this.#giveBack(call, tooBusy(this.#service, this.fleet.eligible));
+    if (!this.#queue.add(call))
+      return this.#deliverOrFail(call, tooBusy(this.#service, this.fleet.eligible));
     call.resumeAtMs = nowMs + limits.queueWaitMs;
     return this.#wait(call);
   }
@@ -203,13 +204,13 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     if (call.first !== undefined) {
       call.noteTried(attempt.endpoint);
       const next = this.#retryPolicy.decideBeside(call.first, attempt, outcome, nowMs);
-      if (next === 'move') return [...this.#sendBeside(call.first, nowMs), ...this.#wait(call)];
+      if (next === 'move') return [...this.#sendInParallel(call.first, nowMs), ...this.#wait(call)];
       if (next === 'wait') return this.#wait(call);
     } else if (!call.isCommitted && this.#retryPolicy.mayTryAgain(attempt, outcome, nowMs)) {
       return this.#retry(call, outcome, nowMs);
     }
     const aborts = this.#abandonAll(call, 'beaten', nowMs);
-    return [...aborts, ...(isResponse ? this.#deliver(call) : this.#giveBack(call, outcome.error))];
+    return [...aborts, ...(isResponse ? this.#deliver(call) : this.#deliverOrFail(call, outcome.error))];
   }
 
   #retry(call: Call<Token>, outcome: Outcome, nowMs: number): Effects<Token> {
@@ -219,7 +220,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     call.resumeAtMs = nowMs + this.#prng.fraction() * ceilingMs;
     if (call.resumeAtMs < call.deadlineMs) return this.#wait(call);
     // Waiting for the deadline would gain nothing.
-    return this.#giveBack(call, pastDeadline(this.#service, call));
+    return this.#deliverOrFail(call, pastDeadline(this.#service, call));
   }
 
   #committed(attempt: Attempt<Token>, isStream: boolean, nowMs: number): Effects<Token> {
@@ -249,7 +250,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     if (call.state === 'backing-off') return this.#attempt(call, nowMs);
     const admitted = this.#admit(nowMs);
     if (call.state !== 'queued') return admitted;
-    return [...admitted, ...this.#giveBack(call, tooBusy(this.#service, this.fleet.eligible))];
+    return [...admitted, ...this.#deliverOrFail(call, tooBusy(this.#service, this.fleet.eligible))];
   }
 
   #overdue(call: Call<Token>, nowMs: number): Effects<Token> {
@@ -271,7 +272,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
         this.#learning.timedOut(attempt, nowMs);
         attempt.isOverdue = true;
       }
-      return moves ? this.#sendBeside(attempt, nowMs) : [];
+      return moves ? this.#sendInParallel(attempt, nowMs) : [];
     }
     const error = attemptTimedOut(attempt, nowMs);
     this.#release(attempt, nowMs);
@@ -289,7 +290,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
    * Tries another instance while the first attempt keeps running: if the request is slow everywhere, that one
    * responds first. A second attempt that is overdue too makes way for the third.
    */
-  #sendBeside(attempt: Attempt<Token>, nowMs: number): Effects<Token> {
+  #sendInParallel(attempt: Attempt<Token>, nowMs: number): Effects<Token> {
     const { call } = attempt;
     const effects: UpstreamEffect<Token>[] = [];
     if (attempt === call.second) {
@@ -370,7 +371,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
   }
 
   /** Prefers an earlier attempt's result to an error that only says why there was no retry. */
-  #giveBack(call: Call<Token>, error: HoldfastError): Effects<Token> {
+  #deliverOrFail(call: Call<Token>, error: HoldfastError): Effects<Token> {
     return call.answered === undefined ? this.#fail(call, call.lastError ?? error) : this.#deliver(call);
   }
 

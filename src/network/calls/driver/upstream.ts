@@ -101,7 +101,7 @@ export class UpstreamDriver implements Upstream {
     // The timeout was derived from an earlier reading of the clock, so the two are not exactly equal.
     if (inheritedMs !== undefined && call.deadlineMs > inheritedMs - 1)
       call.inheritedDeadlineMs = inheritedMs;
-    if (options.signal !== undefined && !this.#obey(options.signal, exchange, call)) return call;
+    if (options.signal !== undefined && !this.#cancelOnAbort(options.signal, exchange, call)) return call;
     this.#step({ type: 'call', call, nowMs });
     return call;
   }
@@ -137,7 +137,7 @@ export class UpstreamDriver implements Upstream {
   }
 
   /** Cancels the call when the signal aborts. Returns false, having failed the call, if it already has. */
-  #obey(signal: AbortSignal, exchange: Exchange, call: Call<Exchange>): boolean {
+  #cancelOnAbort(signal: AbortSignal, exchange: Exchange, call: Call<Exchange>): boolean {
     const why = `The caller gave up its call of ${this.#options.service}.`;
     if (signal.aborted) {
       exchange.fail(new HoldfastError('cancelled', why, { cause: signal.reason, mayHaveExecuted: false }));
@@ -207,14 +207,14 @@ export class UpstreamDriver implements Upstream {
       ? host.faults.call(service, attempt.endpoint.instance.id)
       : undefined;
     if (disturbance === undefined) {
-      this.#hand(attempt, target);
+      this.#sendToTransport(attempt, target);
       return;
     }
     // A fault that a drill injected for this instance delays or cuts off the attempt.
     host.clock.setTimer(disturbance.delayMs, () => {
       if (!attempt.isInFlight) return;
       if (!disturbance.drop) {
-        this.#hand(attempt, target);
+        this.#sendToTransport(attempt, target);
         return;
       }
       const text = `The connection to ${target.instance.id} was cut by an injected fault.`;
@@ -223,7 +223,7 @@ export class UpstreamDriver implements Upstream {
   }
 
   /** A transport that throws while sending must fail only its own call. */
-  #hand(attempt: Attempt<Exchange>, target: Target): void {
+  #sendToTransport(attempt: Attempt<Exchange>, target: Target): void {
     try {
       attempt.sending = attempt.call.token.send(target);
     } catch (cause) {

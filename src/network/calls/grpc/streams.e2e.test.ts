@@ -197,44 +197,47 @@ describe('a stream', () => {
     expect(warnings).toEqual([]);
   });
 
-  it.each(['ends', 'fails'])('a stream commits at its first message, even if it %s later', async (how) => {
-    list = async function* (request, { signal }) {
-      yield request;
-      await after(host.clock, 400);
-      if (how === 'fails') sessions[0]?.destroy();
-      expect(signal.aborted).toBe(how === 'fails');
-    };
-    const connections = new GrpcConnections();
-    const frame = Buffer.from([0, 0, 0, 0, 0]);
-    const frames = (async function* () {
-      yield frame;
-    })();
-    const exchange = new StreamExchange(connections, {
-      path: '/test.Subject/List',
-      frames,
-      headers: () => [],
-    });
-    const commitsAtMs: number[] = [];
-    const sentAtMs = host.clock.nowMs();
-    const outcome = await new Promise<Outcome>((settled) =>
-      exchange.send({
-        instance,
-        remainingMs: 5_000,
-        attempt: 1,
-        spanId: '',
-        isLate: false,
-        committed: () => commitsAtMs.push(host.clock.nowMs() - sentAtMs),
-        resend: () => undefined,
-        keptWaiting: () => {},
-        settled,
-      }),
-    );
-    expect(commitsAtMs).toHaveLength(1);
-    expect(commitsAtMs[0]).toBeLessThan(350);
-    connections.close();
-    const [verdict, status] = how === 'ends' ? ['ok', 0] : ['failed', 14];
-    expect(outcome).toEqual({ type: 'answered', verdict, status });
-  });
+  it.each(['ends', 'fails'])(
+    'a stream ends retries at its first message, even if it %s later',
+    async (how) => {
+      list = async function* (request, { signal }) {
+        yield request;
+        await after(host.clock, 400);
+        if (how === 'fails') sessions[0]?.destroy();
+        expect(signal.aborted).toBe(how === 'fails');
+      };
+      const connections = new GrpcConnections();
+      const frame = Buffer.from([0, 0, 0, 0, 0]);
+      const frames = (async function* () {
+        yield frame;
+      })();
+      const exchange = new StreamExchange(connections, {
+        path: '/test.Subject/List',
+        frames,
+        headers: () => [],
+      });
+      const commitsAtMs: number[] = [];
+      const sentAtMs = host.clock.nowMs();
+      const outcome = await new Promise<Outcome>((settled) =>
+        exchange.send({
+          instance,
+          remainingMs: 5_000,
+          attempt: 1,
+          spanId: '',
+          isLate: false,
+          committed: () => commitsAtMs.push(host.clock.nowMs() - sentAtMs),
+          resend: () => undefined,
+          keptWaiting: () => {},
+          settled,
+        }),
+      );
+      expect(commitsAtMs).toHaveLength(1);
+      expect(commitsAtMs[0]).toBeLessThan(350);
+      connections.close();
+      const [verdict, status] = how === 'ends' ? ['ok', 0] : ['failed', 14];
+      expect(outcome).toEqual({ type: 'answered', verdict, status });
+    },
+  );
 });
 
 describe('gRPC connections', () => {
@@ -263,7 +266,7 @@ describe('gRPC connections', () => {
     connections.close();
   });
 
-  it('connections include replaced connections when all are closed', async () => {
+  it('closing all connections also closes a replaced one that still has a call', async () => {
     list = async function* (request, { signal }) {
       await once(signal, 'abort');
       yield request;

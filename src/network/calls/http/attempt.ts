@@ -85,11 +85,11 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
 
   onResponseError(_: unknown, cause: Error): void {
     if (this.isSettled) return;
-    if (this.#mayGoAgain(cause)) {
+    if (this.#mayResend(cause)) {
       this.#resends += 1;
       this.controller = undefined;
       // Deferred, so that it does not run inside the cleanup of the closing connection.
-      queueMicrotask(() => this.#sendAgain());
+      queueMicrotask(() => this.#resend());
       return;
     }
     this.settle({ type: 'failed', error: this.failureOf(cause) });
@@ -115,7 +115,7 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
     this.target.settled(outcome);
   }
 
-  #mayGoAgain(cause: Error): boolean {
+  #mayResend(cause: Error): boolean {
     if (this.#resends >= limits.closedOnUsMax || !this.#pools.hadServed(cause)) return false;
     if (!this.#hasLeft) return true;
     if (!this.#message.isRepeatable || this.#hasResponseBegun) return false;
@@ -125,7 +125,7 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
     return true;
   }
 
-  #sendAgain(): void {
+  #resend(): void {
     if (this.isSettled) return;
     try {
       this.begin();

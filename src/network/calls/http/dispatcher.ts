@@ -13,9 +13,9 @@ import { Dispatcher as BaseDispatcher, loadDispatcherMethods } from './undici.ts
 type Callback = () => void;
 
 /**
- * Calls in the shape of undici's Dispatcher, beside its Pool and Agent, for code that has undici already:
- * every request becomes a call of a service. Responses are streamed. Failures reach handlers as
- * HoldfastErrors; the reason of an abort as it is. Informational responses (1xx) are not passed on.
+ * An undici Dispatcher, like its Pool and Agent, that turns every request into a call of a service. Responses
+ * are streamed. Handlers get failures as HoldfastErrors, and the reason of an abort unchanged. Informational
+ * responses (1xx) are not passed on.
  */
 export class ServiceDispatcher extends BaseDispatcher {
   readonly #caller: Caller;

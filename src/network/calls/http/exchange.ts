@@ -19,7 +19,7 @@ export interface OutgoingRequest {
   headers(target: Target): Record<string, string> | string[];
 }
 
-/** A call over HTTP/1.1 through undici's dispatch: nothing between its parser and the caller's promise. */
+/** A call over HTTP/1.1 that uses undici's low-level `dispatch`, to avoid the cost of its stream APIs. */
 export class HttpExchange extends Exchange<WholeAttempt> {
   readonly #pools: Pools;
   readonly request: OutgoingRequest;

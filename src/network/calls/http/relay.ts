@@ -81,12 +81,12 @@ export class Relay implements Dispatcher.DispatchController {
     if (this.isOver) return;
     this.rawTrailers = raw;
     this.#emit(() => this.#handler.onResponseEnd?.(this, trailers as Record<string, string>));
-    this.#over();
+    this.#finish();
   }
 
   fail(error: Error): void {
     if (this.isOver) return;
-    this.#over();
+    this.#finish();
     try {
       this.#handler.onResponseError?.(this, error);
     } catch (thrown) {
@@ -105,7 +105,7 @@ export class Relay implements Dispatcher.DispatchController {
     }
   }
 
-  #over(): void {
+  #finish(): void {
     if (this.isOver) return;
     this.isOver = true;
     this.#source = undefined;

@@ -34,7 +34,8 @@ export class LinkConnections {
     if (connection === undefined) return undefined;
     const { link } = connection;
     if (link.peer === undefined || link.silent || this.#draining.has(link)) return undefined;
-    // Another process has the address. HTTP names the service, so it finds out whether that matters.
+    // Another process now has the address. An HTTP request names its target service, so a wrong one refuses
+    // it.
     if (isRegistered(instance) && link.peer.session !== instance.incarnation) return undefined;
     connection.inFlight += 1;
     return connection;

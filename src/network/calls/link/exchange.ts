@@ -69,7 +69,7 @@ class LinkAttempt implements Sending {
     const { connections, http, terms } = exchange;
     const body = (http.request.body ?? '') as string;
     const isSmall = body.length + http.path.length + (terms.user?.length ?? 0) <= linkRequestBytesMax;
-    // HTTP reports a key that a header cannot hold.
+    // A key that is not valid in a header goes over HTTP, which reports the error.
     const key = terms.idempotencyKey;
     const connection =
       isSmall && (key === undefined || /^[!-~]+$/.test(key))

@@ -25,7 +25,7 @@ export class ChunkSender {
   #stream: LinkStream | undefined;
   #pending: Uint8Array | undefined;
   #isOver = false;
-  #isTurnDue = false;
+  #isWriteScheduled = false;
 
   constructor(options: ChunkSenderOptions) {
     this.#options = options;
@@ -36,18 +36,18 @@ export class ChunkSender {
   start(link: Link | undefined, kind: number, head: Uint8Array): void {
     this.#stream = link?.openStream(kind, head, {
       data: () => {},
-      writable: () => this.#turn(),
+      writable: () => this.#scheduleWrite(),
       closed: () => this.#end(),
     });
     if (this.#stream === undefined) this.#options.clock.setTimer(0, () => this.#end());
-    else this.#turn();
+    else this.#scheduleWrite();
   }
 
-  #turn(): void {
-    if (this.#isTurnDue || this.#isOver) return;
-    this.#isTurnDue = true;
+  #scheduleWrite(): void {
+    if (this.#isWriteScheduled || this.#isOver) return;
+    this.#isWriteScheduled = true;
     this.#options.clock.setTimer(0, () => {
-      this.#isTurnDue = false;
+      this.#isWriteScheduled = false;
       this.#write();
     });
   }
@@ -64,7 +64,7 @@ export class ChunkSender {
     this.#pending = isTaken ? undefined : framed;
     if (!isTaken) return;
     this.#watch.moved();
-    this.#turn();
+    this.#scheduleWrite();
   }
 
   #giveUp(): void {

@@ -78,13 +78,13 @@ export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
   #frame(event: Extract<HandshakeEvent, { type: 'frame' }>): void {
     const { frame, payload } = event;
     if (frame === frameType.refuse) this.#refusedThere(event.kind, payload);
-    else if (frame === frameType.hello && this.#phase === 'hello') this.#greet(payload);
+    else if (frame === frameType.hello && this.#phase === 'hello') this.#onHello(payload);
     else if (frame === frameType.proof && this.#phase === 'proof') this.#check(event.id, payload);
     else if (frame === frameType.adopt && this.#phase === 'adoption') this.#settle(event.id);
     else this.#refuse('malformed', `The peer sent a frame of type ${frame} in the middle of a handshake.`);
   }
 
-  #greet(payload: Uint8Array): void {
+  #onHello(payload: Uint8Array): void {
     const hello = decodeHello(payload);
     if (hello === undefined) {
       this.#refuse('malformed', 'The peer sent a hello that makes no sense.');

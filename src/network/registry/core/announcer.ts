@@ -119,21 +119,21 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
     this.#effects.push({ type: 'put', attempt, instance, sequence: this.#sequence.next() });
   }
 
-  #onResponse(answer: RegistrationResponse, nowMs: number, random: number): void {
+  #onResponse(response: RegistrationResponse, nowMs: number, random: number): void {
     if (this.#phase === 'withdrawing') {
-      if (answer.result === 'failed') this.#retry(nowMs, random);
-      else this.#end(answer.result === 'removed' || answer.result === 'fenced');
+      if (response.result === 'failed') this.#retry(nowMs, random);
+      else this.#end(response.result === 'removed' || response.result === 'fenced');
       return;
     }
-    this.#judge(answer);
-    if (answer.result === 'failed') {
+    this.#judge(response);
+    if (response.result === 'failed') {
       this.#retry(nowMs, random);
       return;
     }
     this.#failures = 0;
     const waitMs =
-      answer.result === 'listed'
-        ? Math.min(answer.leaseMs / 3, limits.renewMsMax)
+      response.result === 'listed'
+        ? Math.min(response.leaseMs / 3, limits.renewMsMax)
         : limits.refusedRetryMs / 2 + (limits.refusedRetryMs / 2) * random;
     this.#dueMs = nowMs + waitMs;
     if (this.#changed()) this.#send(nowMs);
@@ -174,18 +174,18 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
     this.#sending = false;
     this.#dueMs = undefined;
     this.#giveUpMs = Number.POSITIVE_INFINITY;
-    this.#report({ type: 'withdrawn', ...this.#who(), confirmed });
+    this.#report({ type: 'withdrawn', ...this.#reportFields(), confirmed });
     this.#effects.push({ type: 'withdrawn', confirmed });
   }
 
   /** Reports each change of the registration status once. */
-  #judge(answer: RegistrationResponse): void {
+  #judge(response: RegistrationResponse): void {
     const before = this.#standing;
-    switch (answer.result) {
+    switch (response.result) {
       case 'listed':
         this.#standing = 'listed';
         if (before !== 'listed') {
-          this.#report({ type: 'registered', ...this.#who(), again: this.#everListed });
+          this.#report({ type: 'registered', ...this.#reportFields(), again: this.#everListed });
         }
         this.#everListed = true;
         return;
@@ -196,29 +196,32 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
         return;
       case 'fenced':
         this.#standing = 'fenced';
-        if (before !== 'fenced') this.#report({ type: 'superseded', ...this.#who(), why: answer.why });
+        if (before !== 'fenced')
+          this.#report({ type: 'superseded', ...this.#reportFields(), why: response.why });
         return;
       case 'rejected':
       case 'failed':
       case 'removed':
-        this.#fell(answer);
+        this.#reportFailure(response);
         return;
       default:
-        unreachable(answer);
+        unreachable(response);
     }
   }
 
-  #fell(answer: Extract<RegistrationResponse, { result: 'rejected' | 'failed' | 'removed' }>): void {
-    const standing = answer.result === 'rejected' ? 'rejected' : 'failing';
+  #reportFailure(
+    response: Extract<RegistrationResponse, { result: 'rejected' | 'failed' | 'removed' }>,
+  ): void {
+    const standing = response.result === 'rejected' ? 'rejected' : 'failing';
     // A definite refusal stays the reported status until a better response arrives.
     if (this.#standing === standing || this.#standing === 'key-refused' || this.#standing === 'fenced')
       return;
     this.#standing = standing;
-    const why = answer.result === 'removed' ? 'it sent an unexpected response' : answer.why;
-    this.#report({ type: 'announce-failed', ...this.#who(), why });
+    const why = response.result === 'removed' ? 'it sent an unexpected response' : response.why;
+    this.#report({ type: 'announce-failed', ...this.#reportFields(), why });
   }
 
-  #who(): { readonly registry: string; readonly service: string; readonly id: string } {
+  #reportFields(): { readonly registry: string; readonly service: string; readonly id: string } {
     return { registry: this.#registry, service: this.#service, id: this.#instance?.id ?? '' };
   }
 

@@ -5,11 +5,11 @@ import type { Registered } from '../instance.ts';
 import type { Change } from '../watch-frame.ts';
 
 /**
- * The instances of one service: those the registry lists, and beside them those it used to list and has not
- * confirmed since the last reconnect. The latter stay until `settle`, because a registry that was away or
- * restarted lacks instances that are perfectly alive.
+ * The instances of one service: those that the registry lists, plus those that it listed earlier and has not
+ * confirmed since the last reconnect. The latter stay until `settle`, because a registry that was unreachable
+ * or has restarted may lack live instances.
  *
- * Invariant: of an id one instance is shown, the later incarnation of the two.
+ * Invariant: each id is shown once, with the later of its listed and its unconfirmed incarnation.
  */
 export class KnownList {
   #listed = new Map<string, Instance>();

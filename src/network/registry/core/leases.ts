@@ -147,7 +147,7 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
     return { result: 'listed', revision: this.#revision, leaseMs };
   }
 
-  /** The bound that an instance of `bytes` would exceed in the place of `lease`. */
+  /** Returns the limit that would be exceeded if an instance of this size replaced `lease`, if any. */
   #exceeded(
     bytes: number,
     lease: Lease | undefined,

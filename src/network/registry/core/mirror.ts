@@ -26,7 +26,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
   #services = new Map<string, Map<string, Instance>>();
   #history: History;
   #loading = false;
-  #loadedAskedMs = Number.NEGATIVE_INFINITY;
+  #loadRequestedMs = Number.NEGATIVE_INFINITY;
   /** A status that the store has confirmed and the mirror has not reached yet, and since when. */
   #ahead: { readonly word: StoreStatus; readonly sinceMs: number } | undefined;
   #aliveMs: number;
@@ -36,7 +36,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
   readonly #watchers = new Map<number, string | undefined>();
   /** Watchers that resume from a position which the mirror may not have reached yet. */
   readonly #arriving = new Map<number, WatchEvent>();
-  readonly #awaiting = new Map<number, StoreStatus>();
+  readonly #waiters = new Map<number, StoreStatus>();
   #effects: MirrorEffect[] = [];
 
   constructor(options: { readonly nowMs: number; readonly historyMax?: number | undefined }) {
@@ -85,11 +85,11 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
         this.#arriving.delete(event.watcher);
         break;
       case 'await':
-        this.#awaiting.set(event.request, event.word);
-        this.#answerAwaiting();
+        this.#waiters.set(event.request, event.word);
+        this.#notifyWaiters();
         break;
       case 'give-up':
-        this.#awaiting.delete(event.request);
+        this.#waiters.delete(event.request);
         break;
       default:
         unreachable(event);
@@ -98,7 +98,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
   }
 
   #onStatus(word: StoreStatus, nowMs: number): void {
-    const wasAway = this.#isAway(nowMs);
+    const wasAway = this.#isStoreDown(nowMs);
     this.#failing = undefined;
     const isBehind = this.#ahead !== undefined && nowMs - this.#ahead.sinceMs > limits.storeBehindMs;
     if (this.#position?.epoch !== word.position.epoch || isBehind || wasAway) this.#load();
@@ -117,7 +117,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
     this.#loading = false;
     this.#failing = undefined;
     const { position, warming } = word;
-    this.#loadedAskedMs = word.askedMs;
+    this.#loadRequestedMs = word.askedMs;
     const missed = this.#missedIn(position, changes);
     if (missed === undefined) {
       this.#replace(position, instances, changes);
@@ -186,10 +186,10 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
 
   /** Reports the status that the store confirmed, once the mirror has reached its position. */
   #catchUp(nowMs: number): void {
-    this.#answerAwaiting();
+    this.#notifyWaiters();
     if (this.#ahead === undefined || this.#position === undefined) return;
     const { word } = this.#ahead;
-    if (!this.#shows(word)) return;
+    if (!this.#hasReached(word)) return;
     this.#ahead = undefined;
     const position = this.#position;
     if (this.#warming && !word.warming && word.position.epoch === position.epoch) {
@@ -205,21 +205,21 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
   }
 
   /** Whether the mirror has caught up with that status of the store. */
-  #shows({ position, askedMs }: StoreStatus): boolean {
-    if (this.#position?.epoch !== position.epoch) return this.#loadedAskedMs >= askedMs;
+  #hasReached({ position, askedMs }: StoreStatus): boolean {
+    if (this.#position?.epoch !== position.epoch) return this.#loadRequestedMs >= askedMs;
     return this.#position.revision >= position.revision;
   }
 
-  #answerAwaiting(): void {
-    for (const [request, word] of this.#awaiting) {
-      if (!this.#shows(word)) continue;
-      this.#awaiting.delete(request);
+  #notifyWaiters(): void {
+    for (const [request, word] of this.#waiters) {
+      if (!this.#hasReached(word)) continue;
+      this.#waiters.delete(request);
       this.#effects.push({ type: 'reached', request });
     }
   }
 
   #watch(event: WatchEvent): void {
-    if (this.#position === undefined || this.#isAway(event.nowMs)) {
+    if (this.#position === undefined || this.#isStoreDown(event.nowMs)) {
       const why = this.#failing?.why ?? 'The registry is still reading its list from Redis.';
       this.#effects.push({ type: 'end', watcher: event.watcher, why });
       return;
@@ -255,7 +255,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
     this.#ahead = undefined;
     this.#failing ??= { sinceMs: nowMs, why };
     this.#failing.why = why;
-    if (!this.#isAway(nowMs)) return;
+    if (!this.#isStoreDown(nowMs)) return;
     for (const watcher of [...this.#watchers.keys(), ...this.#arriving.keys()]) {
       this.#effects.push({ type: 'end', watcher, why });
     }
@@ -263,7 +263,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
     this.#arriving.clear();
   }
 
-  #isAway(nowMs: number): boolean {
+  #isStoreDown(nowMs: number): boolean {
     return this.#failing !== undefined && nowMs - this.#failing.sinceMs >= limits.storeAwayMs;
   }
 }

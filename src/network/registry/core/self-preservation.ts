@@ -8,11 +8,12 @@ export interface Sighting {
 }
 
 /**
- * Instances rarely all die at once, but that is what a partitioned registry sees. When more than half of
- * those listed fail together, and at least `limits.massExpiryMin`, nothing that is due is dropped for
- * `limits.massExpiryHoldMs`. Once most are back the others have `limits.massExpiryRecoverMs`.
+ * Suspends expiry when most instances seem to fail at once, which usually means that the registry is
+ * partitioned. If more than half of the listed instances, and at least `limits.massExpiryMin`, fail together,
+ * none is dropped for `limits.massExpiryHoldMs`. Once most have recovered, the others get
+ * `limits.massExpiryRecoverMs`.
  *
- * Invariants: a hold never lasts longer than it was first given; it ends when nothing is due any more.
+ * Invariants: a hold never exceeds its initial length; it ends when no instance is due to expire.
  */
 export class SelfPreservation {
   #held: { failing: number; total: number; untilMs: number; isRecovering: boolean } | undefined;

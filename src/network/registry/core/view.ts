@@ -140,8 +140,8 @@ export class ViewCore implements Core<ViewEvent, ViewEffect> {
     const { position } = frame;
     const at = this.#position;
     if (frame.type !== 'snapshot' && (at === undefined || at.epoch !== position.epoch)) {
-      // A stream that neither resumes where we are nor begins with a snapshot: start afresh, keeping the
-      // list.
+      // The stream neither resumes at the current position nor begins with a snapshot. Reconnect without a
+      // position, and keep the list.
       this.#position = undefined;
       this.#effects.push({ type: 'disconnect', attempt });
       this.#failed('its stream does not continue where it was left', nowMs, 0.5);

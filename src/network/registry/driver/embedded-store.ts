@@ -16,8 +16,8 @@ import type { WatchFrame } from '../watch-frame.ts';
 import { Watchers } from './watchers.ts';
 
 /**
- * A registry's leases in this process's memory. After a restart it warms up again; its clients bridge that.
- * @internal
+ * Keeps a registry's leases in memory. After a restart the list is empty, and clients keep their last known
+ * list while it warms up. @internal
  */
 export class EmbeddedStore implements RegistryStore {
   readonly #host: Host;

@@ -92,7 +92,7 @@ it.each([
   30_000,
 );
 
-it('signs in as a user with the documented rights, over TLS with a private CA', async () => {
+it('authenticates as a Redis user with the documented permissions, over TLS with a private CA', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-tls-'));
   const trusted = tls.getCACertificates();
   onTestFinished(() => {

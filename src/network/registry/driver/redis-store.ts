@@ -35,10 +35,9 @@ export interface RedisStoreOptions extends StoreOptions {
 }
 
 /**
- * Leases in Redis, for any number of registries at once: they list the same, and a watcher resumes by its
- * position at any of them. Every decision is made in Redis, in one script; this registry's watchers are
- * served from a mirror of the list that follows the changes.
- * @internal
+ * Keeps leases in Redis, shared by any number of registries: they list the same instances, and a watcher can
+ * resume from its position at any of them. Each decision is one script in Redis. This registry's watchers are
+ * served from a local mirror of the list that follows the changes. @internal
  */
 export class RedisStore implements RegistryStore {
   readonly #host: Host;

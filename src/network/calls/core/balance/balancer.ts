@@ -1,8 +1,8 @@
 import type { Endpoint } from '../endpoint.ts';
 
 /**
- * Chooses an instance. Each endpoint's `appetite` reflects its weight, slow start and failures. Ring-hash
- * uses the weight alone, because it must not move keys.
+ * Chooses an instance. An endpoint's `appetite` is its effective weight, after slow start and failures.
+ * Ring-hash uses the configured weight alone, because it must not move keys.
  */
 export interface Balancer {
   /** Receives all instances that may be chosen from now on, before any `pick` among them. */

@@ -24,7 +24,7 @@ export class LeastInFlight implements Balancer {
       const appetite = candidate.appetiteAfterFailures(nowMs);
       const load = (candidate.inFlight + candidate.streams) / appetite;
       if (load > leastLoad) continue;
-      // Weighted reservoir sampling (Chao 1982) breaks ties by appetite without building a list.
+      // Weighted reservoir sampling (Chao 1982) breaks ties by effective weight without building a list.
       equals = load < leastLoad ? appetite : equals + appetite;
       if (load < leastLoad || this.#prng.fraction() * equals < appetite) least = candidate;
       leastLoad = load;

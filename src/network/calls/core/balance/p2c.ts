@@ -2,13 +2,13 @@ import { must, type Prng } from '../../../../foundation/std/index.ts';
 import type { Endpoint } from '../endpoint.ts';
 import type { Balancer } from './balancer.ts';
 
-/** The number of draws after which an instance is accepted despite a low appetite. */
+/** The number of draws after which an instance is accepted despite a low effective weight. */
 const drawsMax = 16;
 
 /**
  * Power of two choices (Mitzenmacher 2001): draws two instances at random and picks the lower score, which is
  * peak EWMA latency x (in flight + 1). It comes close to the best choice at constant cost, without the
- * herding that always picking the best causes. Rejection sampling weights the draws by appetite.
+ * herding that always picking the best causes. Rejection sampling applies the effective weights to the draws.
  */
 export class PowerOfTwoChoices implements Balancer {
   readonly #prng: Prng;
@@ -27,7 +27,7 @@ export class PowerOfTwoChoices implements Balancer {
     const one = must(candidates[first], 'candidate');
     const two = must(candidates[second], 'candidate');
     // The first draw is already weighted. With few candidates the second is not, so its score must be better
-    // by the factor by which its appetite is smaller.
+    // by the factor by which its effective weight is smaller.
     const handicap = Math.min(1, two.appetite(nowMs) / one.appetite(nowMs));
     return two.score(nowMs) < one.score(nowMs) * handicap ? two : one;
   }

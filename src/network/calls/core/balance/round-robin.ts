@@ -4,8 +4,8 @@ import type { Balancer } from './balancer.ts';
 
 /**
  * Weighted round robin by stride scheduling (Waldspurger and Weihl 1995): a chosen instance waits for
- * 1/appetite in virtual time, and the one with the earliest turn is next. Equal appetites give plain round
- * robin; otherwise the turns of each instance are spread evenly.
+ * 1/weight in virtual time, and the one with the earliest turn is next. Equal weights give plain round robin;
+ * otherwise the turns of each instance are spread evenly.
  */
 export class RoundRobin implements Balancer {
   #known = new Set<Endpoint>();

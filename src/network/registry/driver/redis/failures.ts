@@ -5,7 +5,7 @@ import { limits } from '../../limits.ts';
 export class RedisFailure extends Error {
   override readonly name = 'RedisFailure';
 
-  /** Redis has no memory left for what it was to keep. */
+  /** Whether Redis rejected a write because it is out of memory. */
   get isFull(): boolean {
     return outOfMemory.test(String(this.cause));
   }

@@ -33,7 +33,9 @@ export class Feed {
     });
   }
 
-  /** Drops the connection for a new one. A demoted primary still serves reads, so nothing else would. */
+  /**
+   * Forces a reconnect. A demoted primary still serves reads, so this connection would not fail by itself.
+   */
   reconnect(): void {
     const { state } = this.#link;
     if (state instanceof RedisConnection) state.fail(new Error('its primary may have changed'));
@@ -49,7 +51,7 @@ export class Feed {
       const from = revision();
       const changes = from === undefined ? undefined : await leases.follow(connection, from);
       if (changes !== undefined && this.#link.state === connection) onChanges(changes);
-      // Changes that do not follow on the list would be returned again at once, until the list is reloaded.
+      // Changes that the mirror cannot apply would be returned again at once, so wait for its reload.
       if (changes?.length !== 0 && revision() === from) await after(host.clock, limits.tickMs);
     }
   }

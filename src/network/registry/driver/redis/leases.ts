@@ -46,7 +46,7 @@ const head = z.tuple(
 );
 const text = z.string();
 
-/** The scripts of the store as calls. All of them reject with a RedisFailure, or a bug's error. */
+/** Runs the store's scripts. Every method rejects with a RedisFailure, unless there is a bug. */
 export class RedisLeases {
   readonly #options: LeasesOptions;
   readonly #keys: readonly string[];
@@ -89,13 +89,13 @@ export class RedisLeases {
 
   async tick(connection: RedisConnection, run: string): Promise<Reply<undefined>> {
     const reply = await this.#run(connection, run, 'tick', []);
-    const [said, silent, total] = z
+    const [holdChange, silent, total] = z
       .tuple([z.enum(['', 'held', 'released']), z.int(), z.int()])
       .parse(reply.outcome);
     const reports: Report[] = [...reply.reports];
     const holdMs = this.#options.settings.massExpiryHoldMs;
-    if (said === 'held') reports.push({ type: 'expiry-held', silent, total, holdMs });
-    if (said === 'released') reports.push({ type: 'expiry-released', silent, total });
+    if (holdChange === 'held') reports.push({ type: 'expiry-held', silent, total, holdMs });
+    if (holdChange === 'released') reports.push({ type: 'expiry-released', silent, total });
     return { ...reply, reports, outcome: undefined };
   }
 

@@ -26,19 +26,23 @@ local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)`;
 
 /**
- * The prologue of every script: LeasesCore's state, kept in Redis. Each script is one step of that core, so
- * that all registries decide alike and nothing happens between two halves of a decision.
+ * The prologue of every script: LeasesCore's state, kept in Redis. Each script is one atomic step of that
+ * core, so that all registries make the same decisions. The keys are:
  *
- * - state: a hash; its fields are read below. instances: `service/id` to incarnation, bytes and JSON, a line
- *   each. leases: `service/id` by when it runs out. renewals: by when one of it has been missed. sequences:
- *   the last put's number, or nothing. fences: `service/id/incarnation` in the order in which they came.
- *   changes: a stream, ids are revisions.
- * - Leases run by `clock`, which advances only while scripts are called: a gap longer than the stall limit,
- *   and a clock set back, count for nothing. So no lease runs out for the time in which Redis, or every
- *   registry, was away.
- * - ARGV[1] is the run id of this Redis process. Another one than before means a restart, and a restart may
- *   have lost the last changes: the revisions begin again under a new epoch, which is ARGV[2]. The leases
- *   that are left stay. When keys are missing (flushed, evicted), everything begins again.
+ * - state: a hash, whose fields are read below.
+ * - instances: maps `service/id` to its incarnation, size and JSON, one line each.
+ * - leases: `service/id`, sorted by expiry time.
+ * - renewals: `service/id`, sorted by the time at which the instance counts as silent.
+ * - sequences: the sequence number of each instance's last put, if it had one.
+ * - fences: `service/id/incarnation`, in insertion order.
+ * - changes: a stream whose ids are revisions.
+ *
+ * Leases use `clock`, which advances only while scripts are called. It ignores a gap longer than the stall
+ * limit and a clock that is set back, so no lease expires because Redis, or every registry, was down.
+ *
+ * ARGV[1] is the run id of this Redis process. A new one means a restart, which may have lost the last
+ * changes, so revisions start again under the new epoch ARGV[2] and the remaining leases are kept. If keys
+ * are missing (flushed or evicted), the whole state is reset.
  */
 export function prologue({ warmingMs, historyMax, clock }: ScriptSettings): string {
   return `
