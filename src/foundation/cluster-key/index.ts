@@ -13,14 +13,16 @@ export const isClusterKey = (key: string): boolean => /^[\x21-\x7e]{1,512}$/.tes
 
 type Keys = readonly [string, ...string[]];
 
-/** Every key that this process has been given. Code that holds one of them is given the current ones. */
+/** Every key that this process has had. Code that still holds an old one gets the current keys for it. */
 const given = new Set<string>();
 let current: Keys | undefined;
 let file: string | undefined;
 let readAtMs = 0;
 let problem: string | undefined;
 
-/** Skips empty lines and comments. Throws `invalid_argument` if there is no key, or any other line. */
+/**
+ * Reads the keys, skipping empty lines and comments. Throws `invalid_argument` for no key or an invalid line.
+ */
 export function readKeyFile(path: string): Keys {
   try {
     const lines = readFileSync(path, 'utf8').split(/[\r\n]/);
@@ -56,7 +58,9 @@ function use(keys: Keys): void {
   given.add(keys[0]);
 }
 
-/** The keys that are accepted in place of `key`, the one to send first. Undefined if it stands alone. */
+/**
+ * Returns the keys accepted in place of `key`, starting with the one to send. Undefined if `key` has none.
+ */
 export function acceptedKeys(key: string): Keys | undefined {
   if (!given.has(key)) return undefined;
   if (file !== undefined && performance.now() - readAtMs >= keyReloadMs) {

@@ -2,7 +2,7 @@
 export interface Clock {
   /** Monotonic milliseconds since an arbitrary start, with fractions. Never goes back. */
   nowMs(): number;
-  /** Milliseconds since the Unix epoch. May jump either way: only for showing and for stamps. */
+  /** Milliseconds since the Unix epoch. It may jump either way, so use it only for display and timestamps. */
   wallMs(): number;
   /**
    * Calls `fire` once, no earlier than `delayMs` from now and never synchronously. Timers fire in the order

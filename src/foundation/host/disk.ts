@@ -15,8 +15,9 @@ export interface Disk {
   /** Opens a file for reading and writing. */
   open(path: string, options: OpenOptions, done: Done<DiskFile>): void;
   /**
-   * Gives a file or folder another name, in the place of a file that had it. Atomic: a reader sees the old
-   * file or the new, and a crash leaves one of the two. Between two folders a crash may leave it in both.
+   * Renames a file or folder atomically, replacing any file with the new name. A reader sees the old file or
+   * the new one, and a crash leaves one of the two. A crash during a move between folders may leave it in
+   * both.
    */
   rename(from: string, to: string, done: Done<void>): void;
   /**
@@ -37,8 +38,8 @@ export interface OpenOptions {
   /** Creates an empty file if none exists. */
   readonly create: boolean;
   /**
-   * Each write through this handle is durable once it completes, with the length it gives the file: one
-   * turn of the disk where a write and a `sync` take two. The file's name still needs `syncDirectory`.
+   * Makes each write through this handle durable on completion, including the file's new length. That takes
+   * one disk operation, where a write and a `sync` take two. The file's name still needs `syncDirectory`.
    */
   readonly writeThrough?: boolean | undefined;
 }
@@ -61,8 +62,8 @@ export interface DiskFile {
   /** Cuts the file, or extends it with zeros. */
   truncate(length: number, done: Done<void>): void;
   /**
-   * All writes that completed before this call are durable once it completes. After a failure nothing is
-   * known of them, and a later success says nothing about them: write them again, elsewhere.
+   * Makes all writes that completed before this call durable. After a failure their state is unknown, even if
+   * a later sync succeeds, so they must be written again elsewhere.
    */
   sync(done: Done<void>): void;
   /** Closes after the operations in flight, without a sync. Later operations fail with `closed`. */

@@ -16,7 +16,7 @@ export type Fault =
       readonly delayMs?: number;
       readonly drop?: boolean;
     }
-  /** Bytes from and to a peer: held back, or not moved at all. */
+  /** Delays or blocks the traffic from and to a peer. */
   | { readonly kind: 'network'; readonly peer: string; readonly delayMs?: number; readonly drop?: boolean }
   /** The wall clock shows this much more (or less). Monotonic time is left alone. */
   | { readonly kind: 'clock'; readonly offsetMs: number }
@@ -48,8 +48,8 @@ export class Faults {
   }
 
   /**
-   * Returns the id that heals it. Throws `failed_precondition` in production, `resource_exhausted` over the
-   * bound.
+   * Returns the id for `heal`. Throws `failed_precondition` in production, and `resource_exhausted` beyond
+   * `faultsMax`.
    */
   inject(fault: Fault): number {
     if (!this.#allowed) {
@@ -83,7 +83,7 @@ export class Faults {
     return [...this.#injected].map(([id, fault]) => ({ id, fault }));
   }
 
-  /** Calls `listener` after every change; the result ends it. */
+  /** Calls `listener` after every change. Returns a function that unsubscribes. */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

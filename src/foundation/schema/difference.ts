@@ -3,8 +3,8 @@ import { limits } from './limits.ts';
 import type { Path } from './schema.ts';
 
 /**
- * Returns the path of the first field in which `arrived` is not `sent`. An object with `toJSON` may arrive as
- * what that returns; so may a `Date`, unless `keepsDates`.
+ * Returns the path of the first field in which `arrived` differs from `sent`. An object with `toJSON` may
+ * arrive as the result of that method, and so may a `Date` unless `keepsDates` is set.
  */
 export function differenceOf(sent: unknown, arrived: unknown, keepsDates: boolean): Path | undefined {
   const compare = (left: unknown, right: unknown, depth: number): Path | undefined => {

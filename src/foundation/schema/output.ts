@@ -37,7 +37,7 @@ export async function encodeOutput(
   if (checked.problems !== undefined) return checked;
   const { json, problems } = toJson(checked.value);
   if (problems.length > 0) {
-    // An entity may go without its methods, unless the schema asks for its class.
+    // A class instance may be sent as its fields alone, unless the schema requires the class.
     const isEntity = schema !== undefined && toJson(checked.value, true).problems.length === 0;
     if (!isEntity || (await validateJson(schema, toJson(given, true).json)).problems !== undefined)
       return { problems };

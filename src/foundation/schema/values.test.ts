@@ -112,7 +112,7 @@ it('restores dates without repeating a transform, and refuses a date that it can
   expect((await encodeOutput(fromMs, { at: 5 })).problems).toMatchObject([{ field: 'at' }]);
 });
 
-it('sends the fields of an entity in an output, unless the schema asks for its class', async () => {
+it('sends a class instance in an output as its fields, unless the schema requires the class', async () => {
   const a = Object.assign(new Money(), { bound: () => 1 });
   expect(await encodeOutput(z.object({ a: z.any() }), { a })).toEqual({ value: { a: { cents: 1 } } });
   expect((await encodeOutput(z.object({ a: z.instanceof(Money) }), { a })).problems[0].field).toBe('a');

@@ -30,13 +30,13 @@ export class ByteWriter {
   }
 
   u8(value: number): void {
-    this.#room(1);
+    this.#reserve(1);
     this.#bytes[this.#length++] = value;
   }
 
   /** A whole number in [0, 2^53). */
   varint(value: number): void {
-    this.#room(8);
+    this.#reserve(8);
     let rest = value;
     while (rest > 0x7f) {
       this.#bytes[this.#length++] = (rest % 0x80) | 0x80;
@@ -48,7 +48,7 @@ export class ByteWriter {
   text(text: string): void {
     // Most texts are short and ASCII: their length in bytes is then known before they are written.
     const most = text.length * 3;
-    this.#room(most + 8);
+    this.#reserve(most + 8);
     if (text.length < 64 && this.#ascii(text)) return;
     const bytes = Buffer.byteLength(text);
     this.varint(bytes);
@@ -57,13 +57,13 @@ export class ByteWriter {
 
   /** The 16 hexadecimal digits of an incarnation or node, as 8 bytes. */
   id(hex: string): void {
-    this.#room(8);
+    this.#reserve(8);
     this.#bytes.set(idsWritten.bytesOf(hex), this.#length);
     this.#length += 8;
   }
 
   bytes(bytes: Uint8Array): void {
-    this.#room(bytes.byteLength);
+    this.#reserve(bytes.byteLength);
     this.#bytes.set(bytes, this.#length);
     this.#length += bytes.byteLength;
   }
@@ -106,7 +106,7 @@ export class ByteWriter {
     return true;
   }
 
-  #room(bytes: number): void {
+  #reserve(bytes: number): void {
     const needed = this.#length + bytes;
     if (needed <= this.#bytes.length) return;
     const grown = Buffer.allocUnsafeSlow(Math.max(needed, this.#bytes.length * 2));

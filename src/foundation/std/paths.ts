@@ -1,4 +1,4 @@
-// Platform routes that the console reads. They stand here so that it need not load what serves them.
+// The platform routes that the console reads. They are here so that it need not load their handlers.
 
 /** @internal `GET` returns `{ operations }`. */
 export const operationsPath = '/_holdfast/api';

@@ -11,7 +11,7 @@ export interface LogDestination {
   flushSync(): void;
 }
 
-/** Lines handed to `write` at once, for tests and for programs with a log of their own. */
+/** Passes each line to `write` synchronously, for tests and for programs with their own log. */
 export function writeTo(write: (line: string) => void): LogDestination {
   return { write, flush: () => Promise.resolve(), flushSync: () => {} };
 }
@@ -49,9 +49,9 @@ function makeNonBlocking(): void {
 }
 
 /**
- * Lines to a file descriptor, in the background: one write at a time, and what comes meanwhile waits in a
- * bounded buffer and goes with the next. pino's own destination is not used: its synchronous flush never
- * returns when the reader of the pipe is gone, so that a service could not even end.
+ * Writes lines to a file descriptor in the background, one write at a time. Lines that arrive meanwhile wait
+ * in a bounded buffer for the next write. pino's own destination is not used, because its synchronous flush
+ * never returns when the reader of the pipe is gone, which would keep the process from exiting.
  */
 export class FileDestination implements LogDestination {
   /** Called when there is capacity again, with the number of lines that were dropped since the last call. */

@@ -89,29 +89,29 @@ interface Budget {
   entriesLeft: number;
 }
 
-function shownObject(name: string, value: object, room: Budget): unknown {
+function shownObject(name: string, value: object, budget: Budget): unknown {
   // Some SDKs throw plain objects, which may hold a whole request with its credentials.
   const isThrown = name === 'error' && typeof (value as Partial<Error>).message === 'string';
   if (value instanceof Error || isThrown) return shownText(name, describeError(value));
   if (value instanceof URL) return shownText('url', value.href);
   if (value instanceof Date) return Number.isNaN(value.getTime()) ? 'invalid date' : value.toISOString();
   if (ArrayBuffer.isView(value)) return `[${value.byteLength} bytes]`;
-  if (value instanceof Map) return shownObject(name, Object.fromEntries(value), room);
-  if (value instanceof Set) return shownObject(name, [...value], room);
-  if (room.depth >= limits.logDepthMax) return '[...]';
-  const inner = { depth: room.depth + 1, entriesLeft: room.entriesLeft };
+  if (value instanceof Map) return shownObject(name, Object.fromEntries(value), budget);
+  if (value instanceof Set) return shownObject(name, [...value], budget);
+  if (budget.depth >= limits.logDepthMax) return '[...]';
+  const inner = { depth: budget.depth + 1, entriesLeft: budget.entriesLeft };
   const kept: [string, unknown][] = [];
   for (const [key, entry] of Object.entries(value)) {
     if (inner.entriesLeft <= 0) break;
     inner.entriesLeft--;
     kept.push([key, shownEntry(key, entry, inner)]);
   }
-  room.entriesLeft = inner.entriesLeft;
+  budget.entriesLeft = inner.entriesLeft;
   return Array.isArray(value) ? kept.map(([, entry]) => entry) : Object.fromEntries(kept);
 }
 
-function shownEntry(name: string, entry: unknown, room: Budget): unknown {
+function shownEntry(name: string, entry: unknown, budget: Budget): unknown {
   if (typeof entry === 'bigint') return String(entry);
   if (typeof entry !== 'object' || entry === null || isSecret(name)) return shown(name, entry);
-  return shownObject(name, entry, room);
+  return shownObject(name, entry, budget);
 }

@@ -14,10 +14,10 @@ export interface JsonLinesOptions {
 const reserved = ['time', 'level', 'event', 'trace_id'];
 
 /**
- * Lines of JSON, written by pino:
+ * Formats log lines as JSON with pino:
  * `{"level":"INFO","time":"2026-02-03T19:19:40.123Z","service":"B","event":"calling"}`.
- * A field that the line has already, such as the `service` that B calls, is written as
- * `<phrase>_<name>`: no reader has to choose of two.
+ * A field whose name the line already has, such as the `service` that B calls, is written as
+ * `<phrase>_<name>`, so that no key occurs twice.
  */
 export class JsonLines {
   readonly #pino: Pino;

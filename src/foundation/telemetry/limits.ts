@@ -16,7 +16,7 @@ export const limits = {
   logRetryMs: 20,
   /** How long a process that ends waits for a slow destination to take the last lines. */
   logFlushTimeoutMs: 500,
-  /** Series of one metric; further ones share one. OpenTelemetry's own default. */
+  /** Maximum series of one metric, as in OpenTelemetry. Further ones share an overflow series. */
   seriesMax: 2_000,
   /** Head sampling: this share of the traces, within a minimum and a maximum per second. */
   sampledShare: 0.05,

@@ -14,7 +14,7 @@ export interface LogRecord {
   /** Milliseconds since the Unix epoch. */
   readonly wallMs: number;
   readonly level: Exclude<LogLevel, 'silent'>;
-  /** The line as a terminal shows it, without its time and level, and a space before it. */
+  /** The line in text format, without its time and level. It begins with a space. */
   readonly text: string;
   /** The line's own fields, redacted and bounded. */
   readonly fields: LogFields;

@@ -21,8 +21,8 @@ export function textLine(wallMs: number, level: LogLevel, bound: string, text: s
 }
 
 /**
- * What a line says, with a leading space: ` calling endpoint=/echo`. Whatever a field holds, the line stays
- * one line and no value can be read as a field of its own.
+ * Returns the text of a line, with a leading space: ` calling endpoint=/echo`. Values are escaped, so that
+ * none can break the line or be read as another field.
  */
 export function textOf(phrase: string, fields: LogFields): string {
   if (phrase === '') return textFields(fields);

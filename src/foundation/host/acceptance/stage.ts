@@ -1,8 +1,8 @@
 /** The environment of an acceptance suite: how time passes, and how it cleans up. */
 export interface Stage {
   /**
-   * Lets the world go on until `condition` holds. The real host waits for it, the simulator runs virtual
-   * time. Rejects, saying `what`, when it does not hold within a bounded time.
+   * Advances time until `condition` holds: the real host waits, and the simulator runs virtual time. Rejects
+   * with `what` in the message after a bounded time.
    */
   until(condition: () => boolean, what: string): Promise<void>;
   close?(): void | Promise<void>;

@@ -6,7 +6,7 @@ import type { Connection, ConnectionHandlers, NetworkFailure } from '../network.
  * and last, and no callback inside a call.
  */
 export class Transcript implements ConnectionHandlers {
-  /** In the order they came; a run of `received` is one. */
+  /** The events in order. Consecutive `received` events are recorded as one. */
   readonly events: string[] = [];
   readonly chunks: Uint8Array[] = [];
   receivedBytes = 0;

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-// The global of this name is a getter, which would be called for every look at the clock.
+// The global `performance` is a getter, which would run on every read of the clock.
 import { performance } from 'node:perf_hooks';
 import { Heap } from '../../std/index.ts';
 import type { Clock, Timer } from '../clock.ts';
@@ -31,7 +31,7 @@ export class NodeClock implements Clock {
   #live = 0;
   #wake: NodeJS.Timeout | NodeJS.Immediate | undefined;
   #wakeMs = Number.POSITIVE_INFINITY;
-  // A wake-up serves many setters: it must not run in the async context of the one that armed it.
+  // One wake-up serves many timers, so it must not run in the async context of the one that armed it.
   readonly #outside = AsyncLocalStorage.snapshot();
   readonly #onWake = (): void => this.#fireDue();
 

@@ -116,7 +116,7 @@ export class NodeConnection implements Connection {
     this.#destroyed = true;
     this.#outward.clear();
     this.#inward.clear();
-    // A reset and not an end: the peer must not take a stream that breaks off for a finished one.
+    // The connection is reset, so that the peer does not mistake a truncated stream for a complete one.
     if (this.#opened && !this.#socket.destroyed) abort(this.#socket);
     else this.#socket.destroy();
   }

@@ -9,8 +9,8 @@ import { NodeDiskFile } from './file.ts';
 import { takeLock } from './lock.ts';
 
 /**
- * Makes each write durable by itself. Windows has no such flag, and on macOS it does not reach beyond the
- * drive's own memory, as libuv's fdatasync does.
+ * The open flag that makes each write durable. Windows has none, and on macOS it does not flush the drive's
+ * cache, unlike libuv's fdatasync.
  */
 const synchronousFlag: number | undefined = process.platform === 'darwin' ? undefined : constants.O_DSYNC;
 

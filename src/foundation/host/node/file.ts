@@ -19,7 +19,7 @@ const transferBytesMax = 1024 * 1024 * 1024;
 export class NodeDiskFile implements DiskFile {
   readonly #descriptor: number;
   readonly #gate: Gate;
-  /** A write is followed by a sync: for files that are written through where the system cannot do it. */
+  /** Whether each write is followed by a sync, which emulates write-through where the OS lacks it. */
   readonly #syncsWrites: boolean;
   #inFlight = 0;
   #closing: (() => void) | undefined;

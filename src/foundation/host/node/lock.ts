@@ -9,9 +9,9 @@ const busy = 5;
 const cannotOpen = 14;
 
 /**
- * Node has no file locks of its own, but the SQLite in it has: an exclusive transaction that is never
- * committed holds the system's lock on the file, which the system lets go when the process is gone. Works
- * on Linux, macOS and Windows, between processes and within one.
+ * Locks a file through Node's built-in SQLite, because Node has no file locks. An exclusive transaction that
+ * never commits holds the OS lock, which the OS releases when the process ends. It works on Linux, macOS and
+ * Windows, between processes and within one.
  */
 export function takeLock(path: string, done: Done<DiskLock>): void {
   setImmediate(() => {

@@ -30,8 +30,8 @@ const units: Readonly<Record<string, string>> = { s: 'seconds', By: 'bytes' };
 
 function prometheusName({ name, unit, kind }: Metric): string {
   const plain = name.replace(/[^A-Za-z0-9_]/g, '_');
-  const word = unit === '1' && kind === 'gauge' ? 'ratio' : units[unit];
-  const withUnit = word === undefined || plain.endsWith(`_${word}`) ? plain : `${plain}_${word}`;
+  const suffix = unit === '1' && kind === 'gauge' ? 'ratio' : units[unit];
+  const withUnit = suffix === undefined || plain.endsWith(`_${suffix}`) ? plain : `${plain}_${suffix}`;
   return kind === 'counter' ? `${withUnit}_total` : withUnit;
 }
 

@@ -45,7 +45,7 @@ export class BatchProcessor<Item> {
   #fresh: Item[] = [];
   #waiting: Row[] = [];
   #chars = 0;
-  #again: Batch | undefined;
+  #retryBatch: Batch | undefined;
   readonly #session: string;
   #batches = 0;
   #timer: Timer | undefined;
@@ -74,7 +74,7 @@ export class BatchProcessor<Item> {
     if (this.#fresh.length > 0) this.#write();
     await Promise.race([this.#sendAll(), late]);
     while (this.#waiting.length > 0) this.#drop();
-    this.dropped += countOf(this.#again?.rows ?? []);
+    this.dropped += countOf(this.#retryBatch?.rows ?? []);
   }
 
   async #sendAll(): Promise<void> {
@@ -126,11 +126,11 @@ export class BatchProcessor<Item> {
 
   async #send(): Promise<void> {
     if (this.#fresh.length > 0) this.#write();
-    const batch = this.#again ?? this.#nextBatch();
+    const batch = this.#retryBatch ?? this.#nextBatch();
     const texts = batch.rows.map(({ records }) => records);
     // No telemetry error may crash the service.
     const sent = await this.#options.send(texts, batch.key).catch((): Sent => ({ outcome: 'refused' }));
-    this.#again = sent.outcome === 'later' ? batch : undefined;
+    this.#retryBatch = sent.outcome === 'later' ? batch : undefined;
     if (sent.outcome === 'later') {
       this.#failures += 1;
       if (!this.#isClosed) this.#wait(Math.max(sent.afterMs ?? 0, this.#backoffMs()));

@@ -22,7 +22,7 @@ export const defaultSampling: SamplerSettings = {
 /** @internal Samples by the last 32 bits of the trace id (the lot), so that all processes agree. */
 export class Sampler {
   readonly #settings: SamplerSettings;
-  /** Traces are kept whose lot is below it. */
+  /** A trace is kept if the last 32 bits of its id are below this value. */
   readonly #below: number;
   readonly #always: PerSecond;
   readonly #others: PerSecond;
