@@ -185,7 +185,7 @@ describe('gateway contract with legacy clients', { timeout: 30_000 }, () => {
   });
 });
 
-it('retries a POST of a with-key route only with a key, and passes on a grant for cookies', async () => {
+it('retries a with-key POST only with an Idempotency-Key, and forwards the CORS cookie grant', async () => {
   const granted: unknown[] = [];
   const failing: RequestListener = ({ headers }, response) => {
     granted.push(headers['x-holdfast-allowed-cookies']);
@@ -217,7 +217,7 @@ it('with keepLateAttempts lets the first attempt win, unless its retry fails fir
   expect(bodies.sort()).toEqual(['retry fails', 'retry fails', 'retry hangs', 'retry hangs']);
 }, 30_000);
 
-it.each(['normal', 'sheddable'])('open event streams leave room for %s requests', async (priority) => {
+it.each(['normal', 'sheddable'])('open event streams do not block %s requests', async (priority) => {
   const events: RequestListener = ({ url }, response) => {
     if (url === '/events')
       response.writeHead(200, { 'content-type': 'text/event-stream' }).write(': open\n\n');

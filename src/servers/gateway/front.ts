@@ -21,7 +21,7 @@ export class GatewayFront implements HttpFront, ClientConnections {
   isDraining = false;
   readonly #options: FrontOptions;
   readonly #clock: Clock;
-  readonly #reception: RequestRouter;
+  readonly #router: RequestRouter;
   readonly #clients = new Set<ClientConnection>();
   #timer: Timer | undefined;
   #closing: Timer | undefined;
@@ -31,7 +31,7 @@ export class GatewayFront implements HttpFront, ClientConnections {
     this.#options = options;
     const { host } = options.activeConfig.options;
     this.#clock = host.clock;
-    this.#reception = new RequestRouter(options.activeConfig, options.port.requests);
+    this.#router = new RequestRouter(options.activeConfig, options.port.requests);
     this.#check();
   }
 
@@ -57,7 +57,7 @@ export class GatewayFront implements HttpFront, ClientConnections {
     } else if (target === '/status' || isAlwaysAnswered(target)) {
       client.toApp();
     } else {
-      this.#reception.receive(client);
+      this.#router.receive(client);
     }
   }
 

@@ -26,7 +26,7 @@ export class Pages {
     for (const page of pages) if (!hasPage(page.files)) this.#unavailable(page);
   }
 
-  /** Responds, or returns why not. Never rejects. */
+  /** Serves a file, or returns the refusal for the caller to send. It never rejects. */
   async serve(
     client: ClientConnection,
     page: PageRules,

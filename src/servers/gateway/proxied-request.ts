@@ -157,7 +157,7 @@ export class ProxiedRequest implements ForwardingObserver {
     const corsLines = this.#corsLines();
     const hasCors = corsLines.includes('access-control-allow-origin');
     const grant = (name: string): string => `${name}: ${head.valueOf('origin')}\r\n`;
-    // The config's defaults may combine `*` with credentials. A browser grants nothing for that either.
+    // The config's defaults may combine `*` with credentials. As in a browser, that allows no cookies.
     const allowsCookies = route.cors?.credentials === true && !route.cors.origins.includes('*');
     const withCookies = hasCors && allowsCookies ? grant(cookiesAllowedHeader) : '';
     const allowed = hasCors ? grant(allowedOriginHeader) + withCookies : '';
@@ -171,7 +171,7 @@ export class ProxiedRequest implements ForwardingObserver {
       lines: lines + claimed + allowed + switching,
       bodyLength: reader.bodyLength,
       upgrade,
-      // This includes WebSocket upgrades, because nothing has begun before the response.
+      // A WebSocket handshake may be retried too, because no message is exchanged before its response.
       isIdempotent:
         route.idempotent === 'with-key'
           ? head.valueOf('idempotency-key') !== undefined
@@ -230,7 +230,7 @@ export class ProxiedRequest implements ForwardingObserver {
     this.#refuse(callFailed(error, { label, instance: instance ?? upstream.instances[0], wasSent }));
   }
 
-  /** Listeners must not use up the service's capacity for requests. */
+  /** Frees the in-flight slot, so that open event streams do not use up the service's capacity. */
   eventsBegin(): void {
     this.#eventsSinceMs = this.#nowMs;
     this.#release(true);

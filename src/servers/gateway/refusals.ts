@@ -58,14 +58,14 @@ export interface FailedCall {
 export function callFailed(error: HoldfastError, { label, instance, wasSent }: FailedCall): Refusal {
   const { status, code, message, retryAfterS } = toErrorResponse(asGatewayError(error));
   const address = instance === undefined ? label : authorityOf(instance);
-  const told = { status, code, message, retryAfterS };
+  const base = { status, code, message, retryAfterS };
   if (error.code === 'deadline_exceeded') {
-    return { ...told, detail: `Request passed to ${address} has timed out.` };
+    return { ...base, detail: `Request passed to ${address} has timed out.` };
   }
-  if (error.code !== 'unavailable' || wasSent) return told;
-  if (instance === undefined) return { ...told, detail: `No available ${label} instances.` };
+  if (error.code !== 'unavailable' || wasSent) return base;
+  if (instance === undefined) return { ...base, detail: `No available ${label} instances.` };
   const detail = `Service at ${address} is too busy to process the request passed.`;
-  return { ...told, detail, retryAfterS: retryAfterS ?? 1 };
+  return { ...base, detail, retryAfterS: retryAfterS ?? 1 };
 }
 
 export function responseOf(refused: Refusal, style: ErrorStyle, requestId: string): OwnResponse {

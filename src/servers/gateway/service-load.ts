@@ -33,8 +33,8 @@ export class ServiceLoad {
   hasRoom(share: number): boolean {
     const limit = this.#limit;
     if (share === 1 && limit === undefined) return true;
-    const room = this.#rules.inFlightMax * this.upstream.instances.length;
-    return hasRoom(this.#inFlight, Math.min(room, limit?.limit ?? room), share);
+    const capacity = this.#rules.inFlightMax * this.upstream.instances.length;
+    return hasRoom(this.#inFlight, Math.min(capacity, limit?.limit ?? capacity), share);
   }
 
   begin(): void {

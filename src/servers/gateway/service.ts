@@ -44,7 +44,7 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
     name: 'gateway',
     // It registers, so that services find its keys and send it revocations.
     announce: options.isFurtherWorker !== true,
-    // Its clients are more distant than those of a service, and are not notified of a drain.
+    // The idle period is longer than a service's, because clients are further away and get no drain notice.
     limits: { drainQuietMs: 300 },
     upstreams: rules.upstreams,
     addresses: () => rules.addresses,

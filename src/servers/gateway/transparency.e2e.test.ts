@@ -241,7 +241,7 @@ describe.each(hosts)('with an instance on %s', (host) => {
   });
 });
 
-it("appends to a trusted proxy's prefix, and sends a CORS grant once", async () => {
+it("appends to a trusted proxy's X-Forwarded-Prefix, and sends one Access-Control-Allow-Origin", async () => {
   const server = http.createServer(({ headers }, response) => {
     response.writeHead(200, { 'access-control-allow-origin': '*' }).end(headers['x-forwarded-prefix']);
   });

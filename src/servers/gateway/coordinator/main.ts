@@ -14,7 +14,7 @@ const onStuckCount = (count: number): void => {
   if (isReported) channel.postMessage(count);
 };
 try {
-  // A gateway that is open to clients does not open this port too, if only this machine needs it.
+  // The coordinator listens on loopback if only this machine needs it, even when the gateway is public.
   const local = announcedHost(parseEnvironment(process.env)) === '127.0.0.1' && { HOST: '127.0.0.1' };
   const definition = coordinatorService(
     workerData as CoordinatorSetting,
@@ -34,7 +34,7 @@ try {
   report({ address: service.address });
   isReported = true;
 } catch (error) {
-  // That is the code of a database that cannot be opened.
+  // A database that cannot be opened gives `failed_precondition`, and may become available later.
   const mayRecover = error instanceof HoldfastError && error.code === 'failed_precondition';
   report({ error: describeError(error), mayRecover });
 }

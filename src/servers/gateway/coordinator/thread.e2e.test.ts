@@ -29,7 +29,7 @@ it('a gateway starts while the database of its coordinator is down', async () =>
   expect((await fetch(`${service.address}/go/0`, { method: 'POST' })).status).toBe(503);
 });
 
-it('gateways share one log and its sagas, and let only the owner or an admin cancel', async () => {
+it('gateways share one saga log, and let only the owner of a saga or an admin cancel it', async () => {
   const place = await newSqlite();
   afterwards(() => place.remove());
   const [first, second] = [

@@ -37,7 +37,7 @@ export class CoordinatorThread {
         return () => {};
       },
     });
-    // Its 503 and 504 are outcomes of transactions, and no sign of its own health.
+    // The coordinator's 503 and 504 report outcomes of transactions, so they must not eject it.
     this.#calls.adopt({ [coordinatorName]: { eject: false } });
     return this.#calls.upstream(coordinatorName);
   }

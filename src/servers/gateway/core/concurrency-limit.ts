@@ -10,7 +10,7 @@ export class ConcurrencyLimit {
   readonly #max: number;
   #estimate: number;
   #usualMs = 0;
-  #looks = 0;
+  #updateCount = 0;
   #sinceMs = Number.NEGATIVE_INFINITY;
   #sumMs = 0;
   #samples = 0;
@@ -32,17 +32,19 @@ export class ConcurrencyLimit {
     this.#samples++;
     this.#inFlightMax = Math.max(this.#inFlightMax, inFlight);
     if (nowMs - this.#sinceMs < limits.latencyWindowMs || this.#samples < limits.latencySamplesMin) return;
-    this.#look(this.#sumMs / this.#samples);
+    this.#update(this.#sumMs / this.#samples);
     this.#sinceMs = nowMs;
     this.#sumMs = 0;
     this.#samples = 0;
     this.#inFlightMax = 0;
   }
 
-  #look(latencyMs: number): void {
-    this.#looks++;
+  #update(latencyMs: number): void {
+    this.#updateCount++;
     const weight =
-      this.#looks <= limits.usualLatencyFirst ? 1 / this.#looks : 2 / (limits.usualLatencyWindows + 1);
+      this.#updateCount <= limits.usualLatencyFirst
+        ? 1 / this.#updateCount
+        : 2 / (limits.usualLatencyWindows + 1);
     this.#usualMs += (latencyMs - this.#usualMs) * weight;
     // After a long overload, the average would otherwise take just as long to recover.
     if (this.#usualMs > 2 * latencyMs) this.#usualMs *= 0.9;

@@ -18,7 +18,7 @@ export const limits = {
   /** The growth that each update attempts, and the smoothing factor for a change. */
   concurrencyHeadroom: 4,
   concurrencySmoothing: 0.2,
-  /** It never falls by more than this share at once, and only grows when this share of it is used. */
+  /** The lowest factor of one update, and the share of the limit that must be in use for it to grow. */
   gradientMin: 0.5,
   concurrencyUsedMin: 0.5,
 } as const;

@@ -11,7 +11,9 @@ export interface Routed {
   readonly keepPrefix?: boolean | undefined;
   readonly path?: string | undefined;
   readonly methods?: readonly string[] | undefined;
-  /** Equal for routes that admit the same requests to the same service. Undefined equals nothing. */
+  /**
+   * Equal for routes that admit the same requests to the same service. A route without it equals no other.
+   */
   readonly admission?: string | undefined;
 }
 

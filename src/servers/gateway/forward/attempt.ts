@@ -55,7 +55,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     const { isGone } = this.#forwarding;
     if (!this.#isSettled && !isGone) this.#forwarding.timedOut(this);
     this.#isSettled = true;
-    this.#letGo();
+    this.#dropConnection();
   }
 
   connected(connection: InstanceConnection): void {
@@ -66,12 +66,12 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
   responded(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean {
     const { writer } = this.#forwarding.client;
     const { status, head } = connection.reader;
-    // An application's refusal of an upgrade does not repeat the addressee.
+    // An application that refuses an upgrade does not echo the target-service header, so none is required.
     const hasAddressee =
       status < 400 || (this.mayUpgrade && status !== 421) || head.valueOf(addresseeHeader) !== undefined;
     const misdirected = misdirection(this.target.instance, status, hasAddressee);
     if (misdirected !== undefined) {
-      this.#letGo();
+      this.#dropConnection();
       this.#forwarding.attemptFailed(this, misdirected.error);
       this.#settle(misdirected);
       return false;
@@ -138,7 +138,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
       this.#forwarding.cutOff();
     } else if (this.#isSettled) {
       return;
-    } else if (this.#mayGoAgain(connection)) {
+    } else if (this.#mayResend(connection)) {
       this.#resends += 1;
       this.begin(this.#resends > 1);
       return;
@@ -161,10 +161,10 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
   /** Discards the held response. */
   discard(): void {
     this.#held = undefined;
-    this.#letGo();
+    this.#dropConnection();
   }
 
-  #letGo(): void {
+  #dropConnection(): void {
     this.#connection?.destroy();
     this.#connection = undefined;
   }
@@ -175,7 +175,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     this.target.settled(outcome);
   }
 
-  #mayGoAgain(connection: InstanceConnection): boolean {
+  #mayResend(connection: InstanceConnection): boolean {
     if (connection.served === 0 || connection.hasResponseBegun || this.#resends >= resendsMax) return false;
     if (!this.#forwarding.isRepeatable) return false;
     const number = this.target.resend();

@@ -42,7 +42,7 @@ export class ClientConnection {
   tunnel: Tunnel | undefined;
   /** A request is being served. */
   #isBusy = false;
-  #isGoingOn = false;
+  #isReadingRequests = false;
   /** The current response is the last of the connection. */
   #isLast = false;
   #isClosing = false;
@@ -165,7 +165,7 @@ export class ClientConnection {
       return;
     }
     this.reader.reset();
-    this.#goOn();
+    this.#readRequests();
   }
 
   cutOff(): void {
@@ -216,15 +216,15 @@ export class ClientConnection {
    * Reads further requests while the client keeps reading responses. It loops rather than recurses, because
    * thousands of pipelined requests may get an immediate response.
    */
-  #goOn(): void {
-    if (this.#isGoingOn) return;
-    this.#isGoingOn = true;
+  #readRequests(): void {
+    if (this.#isReadingRequests) return;
+    this.#isReadingRequests = true;
     while (this.#isFree && this.#rest !== undefined) {
       const rest = this.#rest;
       this.#rest = undefined;
       this.#take(rest);
     }
-    this.#isGoingOn = false;
+    this.#isReadingRequests = false;
     if (this.#isBusy || this.#isClosing) return;
     if (this.#isFree) this.socket.resume();
     else this.socket.pause();
@@ -292,7 +292,7 @@ export class ClientConnection {
 
   readonly #onDrain = (): void => {
     if (this.#isBusy) this.#forwarding?.clientDrained();
-    else this.#goOn();
+    else this.#readRequests();
   };
 
   /** A client that closes while it awaits a response is treated as gone. */

@@ -147,7 +147,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
       this.cutOff();
       return;
     }
-    this.#over();
+    this.#finish();
     this.#observer.failed(this, error);
   }
 
@@ -175,9 +175,9 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   clientGone(): void {
     this.isGone = true;
     this.#dropHeld();
-    // For the core, a call with a failure response ended when that response began.
+    // Cancelling the call would not close a failure response in progress, because its call has already ended.
     this.#responding?.destroy();
-    this.#over();
+    this.#finish();
     if (this.#call !== undefined) this.#upstream?.cancel(this.#call);
   }
 
@@ -186,7 +186,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   writeRequest(connection: InstanceConnection, target: Target, number: number): void {
     const { method, path, lines, trace } = this.request;
     const { hasWholeRequest } = this.client;
-    // The client's time for the rest of the body is unknown, and does not count.
+    // The timeout is sent only with a complete request, because the time of an upload does not count.
     const timeoutMs = Math.max(1, Math.floor(target.remainingMs));
     const timeout = hasWholeRequest ? `x-holdfast-timeout-ms: ${timeoutMs}\r\n` : '';
     const attempt = number > 1 ? `x-holdfast-attempt: ${number}\r\n` : '';
@@ -240,7 +240,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     const { head } = reader;
     this.hasBegun = true;
     this.status = reader.status;
-    this.#over();
+    this.#finish();
     const protocol = this.request.upgrade ?? '';
     const line = head.text.slice(0, head.lineLength + 2);
     const upgrade = `connection: upgrade\r\nupgrade: ${protocol}\r\n`;
@@ -285,14 +285,14 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
 
   responseEnded(): void {
     this.client.writer.end();
-    this.#over();
+    this.#finish();
     this.client.responded();
   }
 
   /** Cuts off a response that broke midway, so that the client does not take it as complete. */
   cutOff(): void {
     if (this.#isOver) return;
-    this.#over();
+    this.#finish();
     this.client.cutOff();
   }
 
@@ -313,7 +313,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     this.#held = undefined;
   }
 
-  #over(): void {
+  #finish(): void {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#observer.ended(this);

@@ -13,8 +13,8 @@ export class ResponseWriter {
   /** The latest bytes are not all in the kernel yet, so their buffer must not be reused. */
   needsBytes = false;
   readonly #client: ClientConnection;
-  /** The response ends with its connection. The client's stays open, so the body is chunked. */
-  #isChunkedAnew = false;
+  /** Whether a close-delimited response is chunked, so that the client's connection can stay open. */
+  #addsChunking = false;
   /** Decodes a chunked response for an HTTP/1.0 client. */
   #unchunking: ChunkReader | undefined;
 
@@ -30,13 +30,13 @@ export class ResponseWriter {
   ): string {
     const { isHttp10 } = this.#client;
     const isUnchunked = bodyLength === chunked && isHttp10;
-    this.#isChunkedAnew = bodyLength === untilClose && !isHttp10;
+    this.#addsChunking = bodyLength === untilClose && !isHttp10;
     this.#unchunking = isUnchunked ? new ChunkReader(fieldNames, http1Limits) : undefined;
     const line = head.text.slice('HTTP/1.x'.length, head.lineLength + 2);
-    // A client that believed a 204 with framing would wait for a body (RFC 9112, 6.1).
+    // Framing headers are stripped from a 204, or a client might wait for a body (RFC 9112, 6.1).
     const isFramed = !isUnchunked && status !== 204;
     const lines = translate(head.linesWithout(isFramed ? droppedFromResponses : droppedWithFraming));
-    const framing = this.#isChunkedAnew ? 'transfer-encoding: chunked\r\n' : '';
+    const framing = this.#addsChunking ? 'transfer-encoding: chunked\r\n' : '';
     const connection = this.#client.connectionLine(bodyLength >= 0 || !isHttp10);
     return `HTTP/1.1${line}${lines}${ownLines}${framing}${connection}\r\n`;
   }
@@ -46,7 +46,7 @@ export class ResponseWriter {
     const { socket } = this.#client;
     this.needsBytes = false;
     if (to === from) return socket.write(head, 'latin1');
-    const isSame = !this.#isChunkedAnew && this.#unchunking === undefined;
+    const isSame = !this.#addsChunking && this.#unchunking === undefined;
     if (isSame && to - from <= limits.oneWriteBytesMax) {
       return writeBatched(socket, head + bytes.toString('latin1', from, to), 'latin1');
     }
@@ -68,7 +68,7 @@ export class ResponseWriter {
   }
 
   end(): void {
-    if (this.#isChunkedAnew) this.#client.socket.write('0\r\n\r\n', 'latin1');
+    if (this.#addsChunking) this.#client.socket.write('0\r\n\r\n', 'latin1');
   }
 
   /** Forwards an interim response (1xx), which HTTP/1.0 does not support (RFC 9110, 15.2). */
@@ -84,7 +84,7 @@ export class ResponseWriter {
       this.#unchunking.take(bytes, 0, (data) => socket.write(data));
       return !socket.writableNeedDrain;
     }
-    if (!this.#isChunkedAnew) return socket.write(bytes);
+    if (!this.#addsChunking) return socket.write(bytes);
     socket.cork();
     socket.write(`${bytes.length.toString(16)}\r\n`, 'latin1');
     socket.write(bytes);

@@ -24,7 +24,7 @@ async function reflected({ service }: ServiceUnderTest) {
   return [...names.filter((name) => !name.startsWith('grpc.reflection.')), file?.case];
 }
 
-it('lists Health at a service, and at a gateway unless a route leads to reflection', async () => {
+it('reflection lists Health, and a gateway forwards reflection only if it has a route for it', async () => {
   const desc = textService('test.Echo', [{ name: 'Say' }]);
   // The file has the same name as the one that defines Health.
   desc.file.proto.name = 'health.proto';
