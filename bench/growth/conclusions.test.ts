@@ -49,8 +49,8 @@ it('the conclusions state the measured sizes and growth rates', () => {
   );
   expect(said()).toContain('Tokens do not grow with their number, writes do not grow with their number.');
   expect(said()).toContain('on average before the first and 20.0 after 100: tokens do not grow');
-  expect(said()).toContain('with the power 1.0 of the number of incarnations: those that incarnations');
-  expect(said()).toContain('which are gone have made are forgotten.');
+  expect(said()).toContain('with the power 1.0 of the number of incarnations: the claims');
+  expect(said()).toContain('of ended incarnations are forgotten.');
 });
 
 it.each<[string, (figures: Figures) => Partial<Figures>, string]>([
@@ -67,14 +67,14 @@ it.each<[string, (figures: Figures) => Partial<Figures>, string]>([
     ({ setting }) => ({ tokens: sizes(10 + setting.restarts) }),
     'tokens grow by 1000 %',
   ],
-  ['claims', ({ origins }) => ({ claimPairs: origins ** 2 }), 'which are gone have made are kept.'],
+  ['claims', ({ origins }) => ({ claimPairs: origins ** 2 }), 'of ended incarnations are kept.'],
 ])('the conclusions report growth of %s only when it was measured', (_, change, sentence) => {
   expect(said()).not.toContain(sentence);
   expect(said(change)).toContain(sentence);
 });
 
 it('explains why tokens become smaller only when they do', () => {
-  const explanation = 'more clients come back less often';
+  const explanation = 'returns less often';
   expect(said()).not.toContain(explanation);
   expect(said(({ setting }) => ({ tokens: sizes(30 - Math.log10(setting.clients)) }))).toContain(
     explanation,

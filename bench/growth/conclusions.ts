@@ -48,13 +48,13 @@ function ofClients(figures: readonly Figures[]): string {
     **Clients.** With ${clients[0]} of them a token has ${before.toFixed(1)} bytes on average and a write
     takes ${count(first.perWriteTotal)}; with ${clients[1]} ${after.toFixed(1)}, at most
     ${last.tokens.max}, and ${count(last.perWriteTotal)}. Tokens ${growth(before, after)}, writes
-    ${growth(first.perWriteTotal, last.perWriteTotal)}. ${after < before ? oldSights : ''}`;
+    ${growth(first.perWriteTotal, last.perWriteTotal)}. ${after < before ? whyTokensShrink : ''}`;
 }
 
 /** Why tokens become smaller. */
-const oldSights = `
-  At a fixed rate more clients come back less often: what they saw before every member has by then, so a
-  claim that every member has takes the place of all those entries.`;
+const whyTokensShrink = `
+  At a fixed request rate, each of many clients returns less often. By then every member has the writes that
+  it saw, and one entry for a claim replaces the entries for those writes.`;
 
 function ofRestarts(figures: readonly Figures[]): string {
   const [first, middle, last] = [figures[0], figures.at(-2), figures.at(-1)] as [Figures, Figures, Figures];
@@ -72,8 +72,8 @@ function ofRestarts(figures: readonly Figures[]): string {
 }
 
 /** If claims were kept for every pair of incarnations, they would grow quadratically. */
-const deadForgotten = 'those that incarnations which are gone have made are forgotten';
-const deadKept = 'those that incarnations which are gone have made are kept';
+const deadForgotten = 'the claims of ended incarnations are forgotten';
+const deadKept = 'the claims of ended incarnations are kept';
 
 function growth(before: number, after: number): string {
   if (after <= before * stayedMax) return 'do not grow with their number';
