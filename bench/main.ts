@@ -25,6 +25,8 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   chat: async () => (await import('./chat/bench.ts')).benchChat(),
   database: async () => (await import('./database/bench.ts')).benchDatabase(),
   api: async () => (await import('./api/bench.ts')).benchApi(),
+  endpoints: async () => (await import('./endpoints/bench.ts')).benchEndpoints(),
+  shop: async () => (await import('./shop/bench.ts')).benchShop(),
   jobs: async () => (await import('./jobs/bench.ts')).benchJobs(),
   events: async () => (await import('./events/bench.ts')).benchEvents(),
   transactions: async () => (await import('./transactions/bench.ts')).benchTransactions(),
@@ -33,14 +35,14 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   growth: async () => (await import('./growth/bench.ts')).benchGrowth(),
 };
 
-const asked = process.argv.slice(2);
-const unknown = asked.find((name) => !(name in benches));
+const chosen = process.argv.slice(2);
+const unknown = chosen.find((name) => !(name in benches));
 if (unknown !== undefined) {
   console.error(`There is no bench "${unknown}". There are: ${Object.keys(benches).join(', ')}.`);
   process.exit(2);
 }
 installPeers();
-for (const name of asked.length > 0 ? asked : Object.keys(benches)) {
+for (const name of chosen.length > 0 ? chosen : Object.keys(benches)) {
   console.log(`\n${name}`);
   await (benches[name] as () => Promise<void>)();
 }

@@ -51,11 +51,12 @@ export function measured(child: ChildProcess, port: number): Child {
   };
 }
 
-export function cpuUsOf(pid: number): number {
+/** `withEnded` adds the time of the children that have ended. */
+export function cpuUsOf(pid: number, withEnded = false): number {
   const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
   // The name may hold spaces and parentheses; the numbers start behind the last one.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return (Number(fields[11]) + Number(fields[12])) * tickUs;
+  return fields.slice(11, withEnded ? 15 : 13).reduce((sum, ticks) => sum + Number(ticks), 0) * tickUs;
 }
 
 export function memoryMibOf(pid: number): number {

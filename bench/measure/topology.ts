@@ -15,17 +15,18 @@ export interface RunningTopology {
   holdfast(...words: string[]): string;
 }
 
-/** The default topology at its own ports, with a new data folder, for as long as `use` takes. */
+/** Runs the topology of `project` with the checkout at `root` and a new data folder, while `use` runs. */
 export async function withTopology<Result>(
   use: (running: RunningTopology) => Result | Promise<Result>,
   root = path.resolve(import.meta.dirname, '../..'),
+  project = root,
 ): Promise<Result> {
   const bin = path.join(root, 'src/cli/bin.mjs');
   const data = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-topology-'));
   const command = [bin, '--data', data];
   const startedAtMs = performance.now();
   const up = spawn(process.execPath, [...command, 'up'], {
-    cwd: root,
+    cwd: project,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   try {
@@ -33,7 +34,8 @@ export async function withTopology<Result>(
     return await use({
       pid: up.pid as number,
       readyMs: performance.now() - startedAtMs,
-      holdfast: (...words) => execFileSync(process.execPath, [...command, ...words], { encoding: 'utf8' }),
+      holdfast: (...words) =>
+        execFileSync(process.execPath, [...command, ...words], { cwd: project, encoding: 'utf8' }),
     });
   } finally {
     up.kill('SIGTERM');
