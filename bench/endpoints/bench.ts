@@ -56,7 +56,7 @@ export async function benchEndpoints(): Promise<void> {
 }
 
 const method = [
-  `\`npm run bench -- endpoints\`. wrk with ${load.connections} connections loads the two servers in turns of`,
+  `\`npm run bench -- endpoints\`. wrk with ${load.connections} connections loads the servers in turns of`,
   `${turnMs} ms. After one round of warm-up, medians of ${rounds} rounds of ${load.seconds} s for each.`,
   'Both validate input and output with the same zod schemas, and send the same Kysely queries to a table',
   `of ${articles} rows, in databases of one PostgreSQL server without fsync. Holdfast registers and exports`,
