@@ -76,7 +76,7 @@ it('loses and duplicates no write when the primary is killed five times', { time
   const failOver = async (kill: () => Promise<unknown>) => {
     const old = primary;
     await kill();
-    // With two replicas streaming, the old primary is one of them.
+    // This waits for two streaming replicas, so the old primary has rejoined as one.
     primary = await settledPrimary(folder);
     expect(primary).not.toBe(old);
     const atMs = promotedAtMs(primary);

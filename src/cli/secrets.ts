@@ -5,8 +5,8 @@ import { followKeyFile } from './env-file.ts';
 import { failure } from './invocation.ts';
 
 /**
- * Replaces `{secret:name}` in variables with the file of that name in the folder `HOLDFAST_SECRETS`. A
- * cluster key that is given so follows its file.
+ * Replaces `{secret:name}` in variables with the file of that name in the folder `HOLDFAST_SECRETS`. If
+ * the cluster key is such a secret, it is read again when its file changes.
  */
 export function fillSecrets(environment: NodeJS.ProcessEnv): void {
   const folder = environment.HOLDFAST_SECRETS;

@@ -176,7 +176,7 @@ export class Run {
     ask({ port, key, path, method: 'DELETE', waitMs: limits.registryNoticeMaxMs }).catch(() => {});
   }
 
-  /** Before the table, only the lines that need attention are shown. The log files get all. */
+  /** Until the status table is printed, only lines that need attention are shown. Log files get all lines. */
   #toShow(lines: readonly string[]): readonly string[] {
     const { verbose, out } = this.#options;
     if (this.#shown || this.#draining || verbose) return lines;

@@ -21,7 +21,7 @@ export type { LogRecord } from './record.ts';
 export { PerSecond, Sampler, type SamplerSettings } from './traces/sampler.ts';
 export type { Span, SpanKind } from './traces/span.ts';
 
-/** Charts as SVG. Loaded where something is drawn: services, which only log, start without it. */
+/** Charts as SVG. Loads the chart module lazily, so that services start without it. */
 export const loadCharts = (): Promise<typeof import('./charts/index.ts')> => import('./charts/index.ts');
 export { exceptionOf } from './fields.ts';
 export type {

@@ -96,7 +96,7 @@ it('preserves the rate of a counter when long steps thin out its points', () => 
   expect(group?.measures.rate).toEqual([expect.closeTo(9.5, 0), null]);
 });
 
-it('computes the same rates from delta points', () => {
+it('computes per-second rates from delta points', () => {
   const delta = (seconds: number, value: number) =>
     counter(seconds, value, { since: seconds - 10, delta: true });
   take(delta(10, 100), delta(20, 200), delta(30, 50), delta(40, 10));

@@ -20,7 +20,7 @@ function collectionWith(...records: Parameters<Ledger['state']['apply']>[0][]) {
 const all = (): string[] => ['a:1', 'b:1'];
 const tombstone = write('a2', { value: undefined });
 
-it('requests a claim with exponential backoff when collection stalls and all members are up', () => {
+it('requests progress reports with backoff when tombstone collection stalls and all members are up', () => {
   const { collection } = collectionWith(tombstone);
   const asked: number[] = [];
   for (let second = 1; second <= 240; second++) {

@@ -45,7 +45,7 @@ it('terminates when two incarnations have abandoned each other', () => {
   expect(nodes.covers(none, dot('a7'))).toBe(false);
 });
 
-it('substitutes the vouching record only for a missing dot at or below the vouched sequence', () => {
+it('replaces a missing dependency with another record only if that one covers its sequence number', () => {
   const nodes = new Nodes();
   nodes.open(opening('b1', { vouches: dots('a5'), handsIn: 2 }));
   expect(nodes.covers(vector('b3'), dot('a5'))).toBe(true);

@@ -107,7 +107,7 @@ describe('PersistentState', () => {
     expect([records.map(shown), state.mark]).toEqual([['owner', 'marks'], 0]);
   });
 
-  it('resumes its promise count from the highest value that peers report', () => {
+  it('resumes its count of durable state changes from the highest value that peers report', () => {
     const { state, records } = fresh();
     state.countFrom(9);
     state.countFrom(4);

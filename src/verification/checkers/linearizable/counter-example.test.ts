@@ -88,7 +88,7 @@ it('lists the operations when a diagram would be too wide', () => {
   expect(lines.at(-1)).toBe('a cas 11 to 12 -> done cannot be placed.');
 });
 
-it('omits a response from the longest order where it would not fit', () => {
+it('prints an operation of the longest linearization without a response that contradicts the model', () => {
   const buy = (client: string, callMs: number, returnMs: number, output: number) => ({
     client,
     callMs,
