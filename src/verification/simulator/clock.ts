@@ -1,6 +1,6 @@
-import type { Clock, Faults, Timer } from '../../foundation/host/index.ts';
-import type { Event, Lifetime, Timeline } from './timeline.ts';
-import type { Recorder } from './trace.ts';
+import type { Clock, Timer } from '../../foundation/host/index.ts';
+import type { Event, Timeline } from './timeline.ts';
+import type { ProcessContext } from './world.ts';
 
 /** The correct wall-clock time at the start of every simulation: 2030-01-01. */
 export const epochMs = Date.UTC(2030, 0, 1);
@@ -72,27 +72,12 @@ export class MachineClock {
 
 /** A process's view of the clock. Its timers end with the process. */
 export class SimulatedClock implements Clock {
-  readonly #timeline: Timeline;
-  readonly #lifetime: Lifetime;
+  readonly #process: ProcessContext;
   readonly #machine: MachineClock;
-  readonly #faults: Faults;
-  readonly #host: string;
-  readonly #recorder: Recorder;
 
-  constructor(options: {
-    readonly timeline: Timeline;
-    readonly life: Lifetime;
-    readonly machine: MachineClock;
-    readonly faults: Faults;
-    readonly host: string;
-    readonly recorder: Recorder;
-  }) {
-    this.#timeline = options.timeline;
-    this.#lifetime = options.life;
-    this.#machine = options.machine;
-    this.#faults = options.faults;
-    this.#host = options.host;
-    this.#recorder = options.recorder;
+  constructor(process: ProcessContext, machine: MachineClock) {
+    this.#process = process;
+    this.#machine = machine;
   }
 
   nowMs(): number {
@@ -100,7 +85,7 @@ export class SimulatedClock implements Clock {
   }
 
   wallMs(): number {
-    return this.#machine.wallMs() + this.#faults.clockOffsetMs();
+    return this.#machine.wallMs() + this.#process.faults.clockOffsetMs();
   }
 
   setTimer(delayMs: number, fire: () => void): Timer {
@@ -116,15 +101,16 @@ export class SimulatedClock implements Clock {
   }
 
   #arm(timer: SimulatedTimer, dueMs: number, fire: () => void): void {
+    const { world, life, host } = this.#process;
     const delayUs = Math.max(timerUsMin, this.#machine.untilUs(dueMs));
-    timer.event = this.#timeline.at(this.#lifetime, delayUs, () => {
+    timer.event = world.timeline.at(life, delayUs, () => {
       // The clock may have been slowed since.
       if (this.#machine.untilUs(dueMs) > timerUsMin) {
         this.#arm(timer, dueMs, fire);
         return;
       }
       this.#machine.reach(dueMs);
-      this.#recorder.record(this.#host, 'timer', '');
+      world.recorder.record(host, 'timer', '');
       fire();
     });
   }

@@ -20,12 +20,12 @@ const loopbackUs = 20;
  * or reordered, wait at a clogged link and are dropped at a cut one.
  */
 export class Packets {
+  profile: NetworkProfile;
   readonly #timeline: Timeline;
   readonly #world: Lifetime;
   readonly #prng: Prng;
   readonly #links: Links;
   readonly #recorder: Recorder;
-  #profile: NetworkProfile;
 
   constructor(options: {
     readonly timeline: Timeline;
@@ -40,15 +40,7 @@ export class Packets {
     this.#prng = options.prng;
     this.#links = options.links;
     this.#recorder = options.recorder;
-    this.#profile = options.profile;
-  }
-
-  get profile(): NetworkProfile {
-    return this.#profile;
-  }
-
-  setProfile(profile: NetworkProfile): void {
-    this.#profile = profile;
+    this.profile = options.profile;
   }
 
   /** `details` describes the packet. `arrive` may be called never, once or twice. */
@@ -60,7 +52,7 @@ export class Packets {
     }
     const extraUs = this.#disturbedUs(from, to);
     const link = this.#links.link(from.index, to.index);
-    const profile = this.#profile;
+    const profile = this.profile;
     if (link.cuts > 0 || extraUs === undefined) {
       this.#recorder.record(from.name, 'cut', what);
       return;
@@ -101,12 +93,12 @@ export class Packets {
   }
 
   #latencyUs(): number {
-    const { latencyMsMin, latencyMsMax } = this.#profile;
+    const { latencyMsMin, latencyMsMax } = this.profile;
     return 1 + Math.round((latencyMsMin + (latencyMsMax - latencyMsMin) * this.#prng.fraction()) * 1000);
   }
 
   #extraDelayUs(): number {
-    return this.#prng.below(this.#profile.strayMsMax * 1000 + 1);
+    return this.#prng.below(this.profile.strayMsMax * 1000 + 1);
   }
 
   #happens(chance: number): boolean {

@@ -8,12 +8,13 @@ import {
 } from '../../foundation/host/index.ts';
 import { Prng } from '../../foundation/std/index.ts';
 import { type MachineClock, SimulatedClock } from './clock.ts';
+import { DiskActions } from './disk/actions.ts';
 import { SimulatedDisk } from './disk/disk.ts';
 import type { Medium } from './disk/medium.ts';
 import { SimulatedNetwork } from './stream/network.ts';
 import type { Stack } from './stream/stack.ts';
 import { Lifetime } from './timeline.ts';
-import type { World } from './world.ts';
+import type { ProcessContext, World } from './world.ts';
 
 /** A message from another host, as it was sent: the receiver must not change it. */
 export type ReceiveMessage = (message: unknown, from: string) => void;
@@ -40,32 +41,13 @@ export class Process implements Host {
     readonly system: Lifetime;
   }) {
     const { world, host, stack, medium, system } = options;
-    const { timeline, recorder } = world;
     const { life, faults } = this;
     this.#world = world;
-    const post = (run: () => void): void => this.post(run);
-    this.clock = new SimulatedClock({
-      timeline,
-      life,
-      machine: options.machineClock,
-      faults,
-      host,
-      recorder,
-    });
+    const context: ProcessContext = { world, host, life, faults, post: (run) => this.post(run) };
+    this.clock = new SimulatedClock(context, options.machineClock);
     this.random = new Prng(options.randomSeed);
-    this.network = new SimulatedNetwork({ stack, process: life, post, host, recorder });
-    this.disk = new SimulatedDisk({
-      medium,
-      timeline,
-      system,
-      process: life,
-      post,
-      faults,
-      prng: world.diskPrng,
-      profile: () => world.diskProfile(),
-      host,
-      recorder,
-    });
+    this.network = new SimulatedNetwork(context, stack);
+    this.disk = new SimulatedDisk(new DiskActions(context, medium, system));
   }
 
   /** Runs a callback as its own event: now or, if the process is paused, when it resumes. */

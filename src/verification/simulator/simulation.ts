@@ -6,7 +6,7 @@ import { Injector } from './injector.ts';
 import { limits } from './limits.ts';
 import { Links, type Partition } from './links.ts';
 import { Packets } from './packets.ts';
-import { calm, type DiskProfile, type FaultProfile } from './profile.ts';
+import { calm, type FaultProfile } from './profile.ts';
 import { Lifetime, Timeline } from './timeline.ts';
 import { type Recorder, seedFor, Trace } from './trace.ts';
 import type { World } from './world.ts';
@@ -41,7 +41,6 @@ export class Simulation {
   readonly #injector: Injector;
   readonly #checks: (() => void)[] = [];
   #profile: FaultProfile;
-  #disk: DiskProfile;
   #connections = 0;
   #events = 0;
 
@@ -50,7 +49,6 @@ export class Simulation {
     this.seed = seed;
     this.prng = new Prng(seedFor(seed, 'scenario'));
     this.#profile = profile;
-    this.#disk = profile.disk;
     this.#trace = new Trace(Math.min(options.transcriptLines ?? 0, limits.transcriptLinesMax));
     const recorder: Recorder = {
       record: (host, kind, details) => this.#trace.record(this.#timeline.nowUs, host, kind, details),
@@ -67,7 +65,6 @@ export class Simulation {
     this.#world = {
       seed,
       timeline: this.#timeline,
-      life: this.#lifetime,
       recorder,
       internet: {
         timeline: this.#timeline,
@@ -77,7 +74,7 @@ export class Simulation {
         find,
       },
       diskPrng: new Prng(seedFor(seed, 'disks')),
-      diskProfile: () => this.#disk,
+      diskProfile: () => this.#profile.disk,
       hosts: find,
       describe: options.describe ?? describeMessage,
     };
@@ -210,9 +207,14 @@ export class Simulation {
     this.#injector.stop();
     this.#links.heal();
     const network = { ...this.#profile.network, lossChance: 0, duplicateChance: 0, reorderChance: 0 };
-    this.#packets.setProfile(network);
-    this.#disk = { ...this.#disk, readFailureChance: 0, writeFailureChance: 0, syncFailureChance: 0 };
-    this.#profile = { ...this.#profile, network, disk: this.#disk };
+    this.#packets.profile = network;
+    const disk = {
+      ...this.#profile.disk,
+      readFailureChance: 0,
+      writeFailureChance: 0,
+      syncFailureChance: 0,
+    };
+    this.#profile = { ...this.#profile, network, disk };
     for (const host of this.#hosts.values()) {
       host.setDiskFull(false);
       host.resume();

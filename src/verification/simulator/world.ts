@@ -1,7 +1,9 @@
+import type { Faults } from '../../foundation/host/index.ts';
 import type { Prng } from '../../foundation/std/index.ts';
 import type { Station } from './packets.ts';
 import type { DiskProfile } from './profile.ts';
 import type { Internet } from './stream/stack.ts';
+import type { Post } from './stream/wire.ts';
 import type { Lifetime, Timeline } from './timeline.ts';
 import type { Recorder } from './trace.ts';
 
@@ -14,12 +16,19 @@ interface Receiver extends Station {
 export interface World {
   readonly seed: number;
   readonly timeline: Timeline;
-  /** The lifetime of the simulation itself, which never ends or pauses. */
-  readonly life: Lifetime;
   readonly recorder: Recorder;
   readonly internet: Internet;
   readonly diskPrng: Prng;
   readonly diskProfile: () => DiskProfile;
   readonly hosts: (name: string) => Receiver | undefined;
   readonly describe: (message: unknown) => string;
+}
+
+/** State shared by the clock, the network and the disk of one process. */
+export interface ProcessContext {
+  readonly world: World;
+  readonly host: string;
+  readonly life: Lifetime;
+  readonly post: Post;
+  readonly faults: Faults;
 }

@@ -1,26 +1,10 @@
-import type { Done, Faults } from '../../../foundation/host/index.ts';
+import type { DiskOutcome, Done } from '../../../foundation/host/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { DiskProfile } from '../profile.ts';
-import type { Post } from '../stream/wire.ts';
-import type { Lifetime, Timeline } from '../timeline.ts';
-import type { Recorder } from '../trace.ts';
+import type { Lifetime } from '../timeline.ts';
+import type { ProcessContext } from '../world.ts';
 import type { Holder } from './inode.ts';
-import type { Medium, Outcome } from './medium.ts';
-
-export interface DiskOptions {
-  readonly medium: Medium;
-  readonly timeline: Timeline;
-  /** The machine's lifetime: an operation continues after the process that began it has ended. */
-  readonly system: Lifetime;
-  readonly process: Lifetime;
-  readonly post: Post;
-  readonly faults: Faults;
-  readonly prng: Prng;
-  readonly profile: () => DiskProfile;
-  readonly host: string;
-  readonly recorder: Recorder;
-}
+import type { Medium } from './medium.ts';
 
 /**
  * The kind of an operation, which determines the faults that apply. `room` is a change that needs disk space.
@@ -31,23 +15,26 @@ export type OperationKind = 'read' | 'change' | 'room' | 'sync';
 export class DiskActions implements Holder {
   readonly medium: Medium;
   readonly prng: Prng;
-  readonly #options: DiskOptions;
+  readonly #process: ProcessContext;
+  /** The machine's lifetime: an operation continues after the process that began it has ended. */
+  readonly #system: Lifetime;
   #inFlight = 0;
 
-  constructor(options: DiskOptions) {
-    this.medium = options.medium;
-    this.prng = options.prng;
-    this.#options = options;
+  constructor(process: ProcessContext, medium: Medium, system: Lifetime) {
+    this.medium = medium;
+    this.prng = process.world.diskPrng;
+    this.#process = process;
+    this.#system = system;
   }
 
   get copiesOnWrite(): boolean {
-    return this.#options.profile().copiesOnWrite;
+    return this.#process.world.diskProfile().copiesOnWrite;
   }
 
   /** The number of free blocks that files can grow into. */
   get freeBlocks(): number {
     if (this.medium.full) return 0;
-    const { roomBytes } = this.#options.profile();
+    const { roomBytes } = this.#process.world.diskProfile();
     if (roomBytes === 0) return Number.POSITIVE_INFINITY;
     return Math.max(0, Math.floor(roomBytes / limits.blockBytes) - this.medium.usedBlocks);
   }
@@ -57,8 +44,8 @@ export class DiskActions implements Holder {
    * too.
    */
   get state(): Holder['state'] {
-    if (this.#options.process.alive) return 'alive';
-    return this.#inFlight > 0 && this.#options.system.alive ? 'dying' : 'gone';
+    if (this.#process.life.alive) return 'alive';
+    return this.#inFlight > 0 && this.#system.alive ? 'dying' : 'gone';
   }
 
   /**
@@ -68,48 +55,48 @@ export class DiskActions implements Holder {
   act<T>(
     what: string,
     nature: OperationKind,
-    effect: () => Outcome<T>,
+    effect: () => DiskOutcome<T>,
     done: Done<T>,
     spoil: () => void = () => {},
   ): void {
-    const { timeline, system, process, medium, post, recorder, host } = this.#options;
-    if (!process.alive) return;
-    const drill = this.#options.faults.disk();
+    const { world, host, life, post, faults } = this.#process;
+    if (!life.alive) return;
+    const drill = faults.disk();
     const full = nature === 'room' && drill?.full === true;
-    let outcome: Outcome<T> | undefined;
+    let outcome: DiskOutcome<T> | undefined;
     const takeEffect = (): void => {
       if (full) outcome = { ok: false, failure: { kind: 'full', message: 'The disk is full (fault).' } };
       else if (this.#fails(nature)) {
         spoil();
-        medium.failedUs = timeline.nowUs;
+        this.medium.failedUs = world.timeline.nowUs;
         outcome = { ok: false, failure: { kind: 'io', message: 'Input/output error (simulated).' } };
       } else outcome = effect();
     };
-    medium.inFlight.add(takeEffect);
+    this.medium.inFlight.add(takeEffect);
     this.#inFlight++;
-    timeline.at(system, this.#latencyUs(drill?.delayMs ?? 0), () => {
-      medium.inFlight.delete(takeEffect);
+    world.timeline.at(this.#system, this.#latencyUs(drill?.delayMs ?? 0), () => {
+      this.medium.inFlight.delete(takeEffect);
       this.#inFlight--;
       takeEffect();
-      const settled = outcome as Outcome<T>;
-      recorder.record(host, 'disk', settled.ok ? what : `${what} ${settled.failure.kind}`);
+      const settled = outcome as DiskOutcome<T>;
+      world.recorder.record(host, 'disk', settled.ok ? what : `${what} ${settled.failure.kind}`);
       post(() => done(settled));
     });
   }
 
   /** Reports an outcome without accessing the disk. */
-  report<T>(done: Done<T>, outcome: Outcome<T>): void {
-    this.#options.post(() => done(outcome));
+  report<T>(done: Done<T>, outcome: DiskOutcome<T>): void {
+    this.#process.post(() => done(outcome));
   }
 
   #latencyUs(delayMs: number): number {
-    const { latencyMsMin, latencyMsMax } = this.#options.profile();
+    const { latencyMsMin, latencyMsMax } = this.#process.world.diskProfile();
     const latencyMs = latencyMsMin + (latencyMsMax - latencyMsMin) * this.prng.fraction();
     return 1 + Math.round((latencyMs + delayMs) * 1000);
   }
 
   #fails(nature: OperationKind): boolean {
-    const { readFailureChance, writeFailureChance, syncFailureChance } = this.#options.profile();
+    const { readFailureChance, writeFailureChance, syncFailureChance } = this.#process.world.diskProfile();
     const chances = {
       read: readFailureChance,
       change: writeFailureChance,

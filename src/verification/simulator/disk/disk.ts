@@ -1,17 +1,24 @@
-import type { Disk, DiskFile, DiskLock, Done, OpenOptions } from '../../../foundation/host/index.ts';
-import { DiskActions, type DiskOptions } from './actions.ts';
+import type {
+  Disk,
+  DiskFile,
+  DiskLock,
+  DiskOutcome,
+  Done,
+  OpenOptions,
+} from '../../../foundation/host/index.ts';
+import type { DiskActions } from './actions.ts';
 import { SimulatedDiskFile } from './file.ts';
 import type { FileNode } from './inode.ts';
-import type { Medium, Outcome } from './medium.ts';
+import type { Medium } from './medium.ts';
 
 /** The Disk port of one process on a simulated machine. */
 export class SimulatedDisk implements Disk {
   readonly #medium: Medium;
   readonly #actions: DiskActions;
 
-  constructor(options: DiskOptions) {
-    this.#medium = options.medium;
-    this.#actions = new DiskActions(options);
+  constructor(actions: DiskActions) {
+    this.#medium = actions.medium;
+    this.#actions = actions;
   }
 
   makeDirectory(path: string, done: Done<void>): void {
@@ -23,11 +30,11 @@ export class SimulatedDisk implements Disk {
   }
 
   open(path: string, options: OpenOptions, done: Done<DiskFile>): void {
-    const open = (): Outcome<DiskFile> => {
+    const open = (): DiskOutcome<DiskFile> => {
       const opened = this.#medium.open(path, options.create);
       if (!opened.ok) return opened;
-      const handle = { path, node: opened.value, writeThrough: options.writeThrough === true };
-      return { ok: true, value: new SimulatedDiskFile(handle, this.#actions) };
+      const file = new SimulatedDiskFile(path, opened.value, options.writeThrough === true, this.#actions);
+      return { ok: true, value: file };
     };
     if (options.create) this.#change(`open ${path}`, 'room', open, done);
     else this.#actions.act(`open ${path}`, 'read', open, done);
@@ -43,7 +50,7 @@ export class SimulatedDisk implements Disk {
 
   syncDirectory(path: string, done: Done<void>): void {
     const mark = this.#medium.namesMark;
-    const sync = (): Outcome<void> => {
+    const sync = (): DiskOutcome<void> => {
       const found = this.#medium.directory(path);
       if (!found.ok) return found;
       this.#medium.syncNames(found.value, mark);
@@ -54,7 +61,7 @@ export class SimulatedDisk implements Disk {
 
   lock(path: string, done: Done<DiskLock>): void {
     let isDying = false;
-    const lock = (): Outcome<DiskLock> => {
+    const lock = (): DiskOutcome<DiskLock> => {
       const opened = this.#medium.open(path, true);
       if (!opened.ok) return opened;
       const state = opened.value.lock(this.#actions);
@@ -71,7 +78,7 @@ export class SimulatedDisk implements Disk {
 
   #lockOf(path: string, file: FileNode): DiskLock {
     const unlock = (): void => file.unlock();
-    const release = (): Outcome<void> => {
+    const release = (): DiskOutcome<void> => {
       unlock();
       return { ok: true, value: undefined };
     };
@@ -80,7 +87,7 @@ export class SimulatedDisk implements Disk {
   }
 
   /** A directory operation that fails may still have taken effect. */
-  #change<T>(what: string, nature: 'room' | 'change', effect: () => Outcome<T>, done: Done<T>): void {
+  #change<T>(what: string, nature: 'room' | 'change', effect: () => DiskOutcome<T>, done: Done<T>): void {
     this.#actions.act(what, nature, effect, done, () => {
       if (this.#actions.prng.chance(0.5)) effect();
     });

@@ -1,8 +1,7 @@
-import type { DiskFailure, DiskFile, Done } from '../../../foundation/host/index.ts';
+import type { DiskFailure, DiskFile, DiskOutcome, Done } from '../../../foundation/host/index.ts';
 import { assert } from '../../../foundation/std/index.ts';
 import type { DiskActions, OperationKind } from './actions.ts';
 import type { FileNode } from './inode.ts';
-import type { Outcome } from './medium.ts';
 
 /** An open file. As on the real host, it closes after its last pending operation. */
 export class SimulatedDiskFile implements DiskFile {
@@ -14,13 +13,10 @@ export class SimulatedDiskFile implements DiskFile {
   #closed = false;
   #closing: (() => void) | undefined;
 
-  constructor(
-    handle: { readonly path: string; readonly node: FileNode; readonly writeThrough: boolean },
-    actions: DiskActions,
-  ) {
-    this.#path = handle.path;
-    this.#node = handle.node;
-    this.#writeThrough = handle.writeThrough;
+  constructor(path: string, node: FileNode, writeThrough: boolean, actions: DiskActions) {
+    this.#path = path;
+    this.#node = node;
+    this.#writeThrough = writeThrough;
     this.#actions = actions;
     this.#node.handles.set(this, actions);
   }
@@ -32,14 +28,17 @@ export class SimulatedDiskFile implements DiskFile {
   read(position: number, length: number, done: Done<Uint8Array>): void {
     assertOffset(position);
     assertOffset(length);
-    const read = (): Outcome<Uint8Array> => ({ ok: true, value: this.#node.cached.read(position, length) });
+    const read = (): DiskOutcome<Uint8Array> => ({
+      ok: true,
+      value: this.#node.cached.read(position, length),
+    });
     this.#act(`read ${position}+${length}`, 'read', read, done);
   }
 
   write(position: number, bytes: Uint8Array, done: Done<void>): void {
     assertOffset(position);
     let order = 0;
-    const write = (): Outcome<void> => {
+    const write = (): DiskOutcome<void> => {
       if (!this.#hasRoom(position, bytes.byteLength)) {
         // The write uses whatever space remains.
         this.#writePart(position, this.#actions.freeBlocks > 0 ? bytes : this.#somePart(bytes));
@@ -63,7 +62,7 @@ export class SimulatedDiskFile implements DiskFile {
 
   truncate(length: number, done: Done<void>): void {
     assertOffset(length);
-    const truncate = (): Outcome<void> => {
+    const truncate = (): DiskOutcome<void> => {
       this.#node.truncate(length);
       return { ok: true, value: undefined };
     };
@@ -72,7 +71,7 @@ export class SimulatedDiskFile implements DiskFile {
 
   sync(done: Done<void>): void {
     const mark = this.#node.mark;
-    const sync = (): Outcome<void> => {
+    const sync = (): DiskOutcome<void> => {
       this.#node.sync(mark);
       return { ok: true, value: undefined };
     };
@@ -95,7 +94,7 @@ export class SimulatedDiskFile implements DiskFile {
   #act<T>(
     what: string,
     nature: OperationKind,
-    effect: () => Outcome<T>,
+    effect: () => DiskOutcome<T>,
     done: Done<T>,
     spoil?: () => void,
   ): void {
@@ -117,7 +116,7 @@ export class SimulatedDiskFile implements DiskFile {
     const { freeBlocks, copiesOnWrite } = this.#actions;
     if (length === 0 || freeBlocks === Number.POSITIVE_INFINITY) return true;
     if (freeBlocks === 0 && copiesOnWrite) return false;
-    return this.#node.roomAt(position, length, freeBlocks) === length;
+    return this.#node.cached.roomAt(position, length, freeBlocks) === length;
   }
 
   #somePart(bytes: Uint8Array): Uint8Array {
@@ -126,7 +125,10 @@ export class SimulatedDiskFile implements DiskFile {
 
   /** Writes as much as fits. Returns the order of the change; 0 when nothing was written. */
   #writePart(position: number, bytes: Uint8Array): number {
-    const part = bytes.subarray(0, this.#node.roomAt(position, bytes.byteLength, this.#actions.freeBlocks));
+    const part = bytes.subarray(
+      0,
+      this.#node.cached.roomAt(position, bytes.byteLength, this.#actions.freeBlocks),
+    );
     return part.byteLength === 0 ? 0 : this.#node.write(position, part);
   }
 }

@@ -134,11 +134,6 @@ export class FileNode {
     return [...this.handles.values()].some((holder) => holder.state !== 'gone');
   }
 
-  /** Returns how many of `length` bytes at `position` can be written. */
-  roomAt(position: number, length: number, freeBlocks: number): number {
-    return this.cached.roomAt(position, length, freeBlocks);
-  }
-
   #applySettled(): void {
     while (this.#pending[0]?.settled === true) apply(this.#durable, (this.#pending.shift() as Change).edit);
   }

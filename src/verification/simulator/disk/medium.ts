@@ -1,13 +1,9 @@
-import type { DiskFailure } from '../../../foundation/host/index.ts';
+import type { DiskFailure, DiskOutcome } from '../../../foundation/host/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import { DirectoryNode, FileNode, type Inode } from './inode.ts';
 import { NameLog } from './names.ts';
 import { baseName, pathParts } from './path.ts';
-
-export type Outcome<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly failure: DiskFailure };
 
 /** A copy of what was on a disk, to put back later. */
 export class DiskImage {
@@ -38,7 +34,7 @@ export class Medium {
   /** Operations that have begun but not taken effect. A power cut applies some of them. */
   readonly inFlight = new Set<() => void>();
 
-  makeDirectory(path: string): Outcome<void> {
+  makeDirectory(path: string): DiskOutcome<void> {
     let directory = this.#root;
     const parts = pathParts(path);
     for (const [index, name] of parts.entries()) {
@@ -59,12 +55,12 @@ export class Medium {
     return success(undefined);
   }
 
-  list(path: string): Outcome<readonly string[]> {
-    const found = this.#directory(path);
+  list(path: string): DiskOutcome<readonly string[]> {
+    const found = this.directory(path);
     return found.ok ? success([...found.value.entries.keys()]) : found;
   }
 
-  open(path: string, create: boolean): Outcome<FileNode> {
+  open(path: string, create: boolean): DiskOutcome<FileNode> {
     const found = this.#parent(path);
     if (!found.ok) return found;
     const name = baseName(path);
@@ -78,7 +74,7 @@ export class Medium {
     return success(made);
   }
 
-  rename(from: string, to: string): Outcome<void> {
+  rename(from: string, to: string): DiskOutcome<void> {
     const source = this.#parent(from);
     const target = this.#parent(to);
     if (!source.ok) return source;
@@ -100,7 +96,7 @@ export class Medium {
   }
 
   /** Removes a file or an empty folder. */
-  remove(path: string): Outcome<void> {
+  remove(path: string): DiskOutcome<void> {
     const found = this.#parent(path);
     if (!found.ok) return found;
     const name = baseName(path);
@@ -109,7 +105,7 @@ export class Medium {
     if (node.kind === 'directory' && node.entries.size > 0)
       return failure('exists', `${path} is not empty.`);
     this.#loseName(node);
-    this.#names.unlink(found.value, name);
+    this.#names.unlink(found.value, name, node);
     return success(undefined);
   }
 
@@ -119,8 +115,8 @@ export class Medium {
     return files.reduce((sum, file) => sum + file.cached.blocks, 0);
   }
 
-  directory(path: string): Outcome<DirectoryNode> {
-    return this.#directory(path);
+  directory(path: string): DiskOutcome<DirectoryNode> {
+    return this.#walk(pathParts(path), path);
   }
 
   /** Marks the names made and removed up to now, for a sync that begins here. */
@@ -180,15 +176,11 @@ export class Medium {
     for (const file of this.#nameless) if (!file.isOpen) this.#nameless.delete(file);
   }
 
-  #directory(path: string): Outcome<DirectoryNode> {
-    return this.#walk(pathParts(path), path);
-  }
-
-  #parent(path: string): Outcome<DirectoryNode> {
+  #parent(path: string): DiskOutcome<DirectoryNode> {
     return this.#walk(pathParts(path).slice(0, -1), path);
   }
 
-  #walk(parts: readonly string[], path: string): Outcome<DirectoryNode> {
+  #walk(parts: readonly string[], path: string): DiskOutcome<DirectoryNode> {
     let directory = this.#root;
     for (const name of parts) {
       const node = directory.entries.get(name);
@@ -221,7 +213,7 @@ function filesUnder(directory: DirectoryNode, path: string): [string, FileNode][
   );
 }
 
-function success<T>(value: T): Outcome<T> {
+function success<T>(value: T): DiskOutcome<T> {
   return { ok: true, value };
 }
 

@@ -11,16 +11,10 @@ interface Rename {
 
 type NameChange =
   | {
-      readonly kind: 'link';
+      readonly kind: 'link' | 'unlink';
       readonly directory: DirectoryNode;
       readonly name: string;
       readonly node: Inode;
-    }
-  | {
-      readonly kind: 'unlink';
-      readonly directory: DirectoryNode;
-      readonly name: string;
-      readonly node: Inode | undefined;
     }
   | ({ readonly kind: 'rename' } & Rename);
 
@@ -43,8 +37,7 @@ export class NameLog {
     this.#add({ kind: 'link', directory, name, node });
   }
 
-  unlink(directory: DirectoryNode, name: string): void {
-    const node = directory.entries.get(name);
+  unlink(directory: DirectoryNode, name: string, node: Inode): void {
     directory.entries.delete(name);
     this.#add({ kind: 'unlink', directory, name, node });
   }
@@ -107,6 +100,6 @@ function apply(change: NameChange): void {
  * Removes the name only if it still refers to that file, in memory or on the medium, so that a later file of
  * that name survives.
  */
-function forget(directory: DirectoryNode, name: string, node: Inode | undefined): void {
+function forget(directory: DirectoryNode, name: string, node: Inode): void {
   if (directory.durable.get(name) === node) directory.durable.delete(name);
 }

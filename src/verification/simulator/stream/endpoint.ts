@@ -14,8 +14,6 @@ import type { Post, Wire } from './wire.ts';
  * too long. Invariant: after `closed` was posted, nothing else is.
  */
 export class Endpoint {
-  readonly connection: number;
-  readonly initiator: boolean;
   /** The program's handlers; on the accepting side they come later than the connection. */
   #user: ConnectionHandlers | undefined;
   #post: Post | undefined;
@@ -37,21 +35,14 @@ export class Endpoint {
   /** Everything sent up to here may have been lost, so each new acknowledgement triggers a retransmission. */
   #recoverTo = 0;
 
-  constructor(options: { readonly connection: number; readonly initiator: boolean; readonly wire: Wire }) {
-    this.connection = options.connection;
-    this.initiator = options.initiator;
-    this.#wire = options.wire;
-    this.#state = options.initiator ? 'opening' : 'accepting';
-    this.#retransmitTimer = new RetransmitTimer({
-      nowMs: options.wire.nowMs,
-      after: options.wire.after,
-      silenceMsMax: options.wire.silenceMsMax,
-      tryAgain: () => this.#tryAgain(),
-      giveUp: () => {
-        this.#send('reset');
-        this.#fail({ kind: 'timeout', message: 'The peer does not respond.' });
-      },
-    });
+  constructor(wire: Wire, initiator: boolean) {
+    this.#wire = wire;
+    this.#state = initiator ? 'opening' : 'accepting';
+    const giveUp = (): void => {
+      this.#send('reset');
+      this.#fail({ kind: 'timeout', message: 'The peer does not respond.' });
+    };
+    this.#retransmitTimer = new RetransmitTimer(wire, () => this.#tryAgain(), giveUp);
   }
 
   get closed(): boolean {
@@ -60,7 +51,7 @@ export class Endpoint {
 
   /** Sends the first packet: `open`, or the response to one. */
   start(): void {
-    this.#send(this.initiator ? 'open' : 'opened');
+    this.#send(this.#state === 'opening' ? 'open' : 'opened');
     this.#retransmitTimer.await();
   }
 

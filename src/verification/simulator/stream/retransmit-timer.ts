@@ -1,11 +1,10 @@
 import { limits } from '../limits.ts';
 import type { Event } from '../timeline.ts';
+import type { Wire } from './wire.ts';
 
 /** Retransmits with exponential backoff, and gives up when nothing has been received for too long. */
 export class RetransmitTimer {
-  readonly #nowMs: () => number;
-  readonly #after: (delayMs: number, run: () => void) => Event;
-  readonly #silenceMsMax: () => number;
+  readonly #wire: Wire;
   readonly #tryAgain: () => void;
   readonly #giveUp: () => void;
   /**
@@ -18,38 +17,30 @@ export class RetransmitTimer {
   #dueMs = 0;
   #heardMs = 0;
 
-  constructor(options: {
-    readonly nowMs: () => number;
-    readonly after: (delayMs: number, run: () => void) => Event;
-    readonly silenceMsMax: () => number;
-    readonly tryAgain: () => void;
-    readonly giveUp: () => void;
-  }) {
-    this.#nowMs = options.nowMs;
-    this.#after = options.after;
-    this.#silenceMsMax = options.silenceMsMax;
-    this.#tryAgain = options.tryAgain;
-    this.#giveUp = options.giveUp;
+  constructor(wire: Wire, tryAgain: () => void, giveUp: () => void) {
+    this.#wire = wire;
+    this.#tryAgain = tryAgain;
+    this.#giveUp = giveUp;
   }
 
   /** Starts waiting for an acknowledgement. */
   await(): void {
     if (this.#waiting) return;
     this.#waiting = true;
-    this.#heardMs = this.#nowMs();
+    this.#heardMs = this.#wire.nowMs();
     this.#dueMs = this.#heardMs + this.#waitMs;
     if (this.#timer === undefined) this.#arm(this.#waitMs);
   }
 
   /** Any packet shows that the peer is alive. */
   heard(): void {
-    this.#heardMs = this.#nowMs();
+    this.#heardMs = this.#wire.nowMs();
   }
 
   /** Some or all of the awaited acknowledgements have arrived. */
   progress(stillWaiting: boolean): void {
     this.#waitMs = limits.retransmitMsMin;
-    this.#dueMs = this.#nowMs() + this.#waitMs;
+    this.#dueMs = this.#wire.nowMs() + this.#waitMs;
     this.#waiting = stillWaiting;
   }
 
@@ -59,16 +50,16 @@ export class RetransmitTimer {
   }
 
   #arm(delayMs: number): void {
-    this.#timer = this.#after(delayMs, () => this.#onTimer());
+    this.#timer = this.#wire.after(delayMs, () => this.#onTimer());
   }
 
   #onTimer(): void {
     this.#timer = undefined;
     if (!this.#waiting) return;
-    const nowMs = this.#nowMs();
+    const nowMs = this.#wire.nowMs();
     if (nowMs < this.#dueMs) {
       this.#arm(this.#dueMs - nowMs);
-    } else if (nowMs - this.#heardMs >= this.#silenceMsMax()) {
+    } else if (nowMs - this.#heardMs >= this.#wire.silenceMsMax()) {
       this.#giveUp();
     } else {
       this.#tryAgain();

@@ -47,7 +47,7 @@ export class Stack {
   readonly #node: Node;
   #system: Lifetime;
   readonly #bound = new Map<number, Bound>();
-  readonly #endpoints = new Map<number, { readonly endpoint: Endpoint; readonly peer: Node }>();
+  readonly #endpoints = new Map<number, Endpoint>();
   readonly #lingering: { readonly key: number; readonly untilUs: number }[] = [];
   /**
    * Connections already requested of this machine: a replayed `open` must not open a second one with the same
@@ -103,9 +103,9 @@ export class Stack {
 
   receive(segment: Segment, from: Node): void {
     const key = keyOf(segment.connection, !segment.toAcceptor);
-    const entry = this.#endpoints.get(key);
-    if (entry !== undefined) {
-      entry.endpoint.receive(segment);
+    const endpoint = this.#endpoints.get(key);
+    if (endpoint !== undefined) {
+      endpoint.receive(segment);
     } else if (segment.kind === 'open' && this.#mayAccept(segment, from)) {
       this.#accept(segment, from);
     } else if (segment.kind !== 'reset') {
@@ -122,8 +122,7 @@ export class Stack {
   /** The process has ended and the system closes what it had open, some of it abruptly. */
   processEnded(): void {
     this.#bound.clear();
-    for (const { endpoint } of [...this.#endpoints.values()])
-      endpoint.orphan(this.#internet.prng.chance(0.5));
+    for (const endpoint of [...this.#endpoints.values()]) endpoint.orphan(this.#internet.prng.chance(0.5));
   }
 
   /** Cuts the power, without notifying any peer. */
@@ -170,8 +169,8 @@ export class Stack {
         else this.#endpoints.delete(key);
       },
     };
-    const endpoint = new Endpoint({ connection, initiator, wire });
-    this.#endpoints.set(key, { endpoint, peer });
+    const endpoint = new Endpoint(wire, initiator);
+    this.#endpoints.set(key, endpoint);
     return endpoint;
   }
 
