@@ -30,7 +30,6 @@ export class Batch {
   readonly settled: (() => void)[] = [];
   readonly memory: BatchMemory;
   #length = 0;
-  #records = 0;
 
   /** Begins after the segment's reserved bytes. The first batch includes the segment's header. */
   constructor(segment: Segment, position: number, memory: BatchMemory) {
@@ -42,10 +41,6 @@ export class Batch {
     writeBlock(memory.view, 'HFsegmnt', segment.number, position);
     this.#length = blockBytes;
     segment.usedBytes = blockBytes;
-  }
-
-  get records(): number {
-    return this.#records;
   }
 
   get length(): number {
@@ -62,7 +57,6 @@ export class Batch {
     const end = writeFrame(this.memory, this.#length, { payload, sequence, opens: this.#length === 0 });
     this.segment.usedBytes += end - this.#length;
     this.#length = end;
-    this.#records++;
     this.durables.push(durable);
   }
 }

@@ -168,7 +168,7 @@ export class GroupCommit {
     if (batch.length <= limits.writeBytesMax) this.#spare = batch.memory;
     this.#queuedBytes -= batch.length;
     const durationMs = clock.nowMs() - this.#startedMs;
-    observe({ type: 'committed', records: batch.records, bytes: batch.length, durationMs });
+    observe({ type: 'committed', records: batch.durables.length, bytes: batch.length, durationMs });
     committed();
     for (const durable of batch.durables) durable();
     for (const settled of batch.settled) settled();

@@ -1,7 +1,8 @@
-import type { Disk, DiskFailure, DiskFile } from '../../foundation/host/index.ts';
+import type { DiskFailure, DiskFile } from '../../foundation/host/index.ts';
 import { assert } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 import { snapshotName, temporaryName } from './names.ts';
+import type { Place } from './place.ts';
 import { attempt, perform, StepFailure, type Steps } from './steps.ts';
 import { blockBytes, frameBytes, writeBlock, writeFrame } from './wire.ts';
 
@@ -12,9 +13,7 @@ import { blockBytes, frameBytes, writeBlock, writeFrame } from './wire.ts';
  */
 export type SnapshotSource = (position: number) => () => Uint8Array | undefined;
 
-export interface SnapshotPlan {
-  readonly disk: Disk;
-  readonly folder: string;
+export interface SnapshotPlan extends Place {
   readonly position: number;
   readonly next: () => Uint8Array | undefined;
   /** Returns the reason to abort, or undefined to continue. */
