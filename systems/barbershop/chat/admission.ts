@@ -22,39 +22,40 @@ export interface AdmissionParts {
   readonly identities: Identities<Person>;
 }
 
-/** Admits the members of a chat, by token or by ticket. */
-export class Admission {
-  readonly #parts: AdmissionParts;
-
-  constructor(parts: AdmissionParts) {
-    this.#parts = parts;
+/** Admits a member of a chat, by token or by ticket. Rejects with the error to send to the client. */
+export async function admit(
+  parts: AdmissionParts,
+  identifier: string,
+  query: URLSearchParams,
+  headers: IncomingHttpHeaders,
+): Promise<Admitted> {
+  const ticket = query.get('ticket');
+  const chat = await parts.chats.named(identifier);
+  const person = await (ticket === null
+    ? parts.identities.identify(headers)
+    : holderOf(parts, ticket, chat, headers));
+  if (chat === undefined || !isMember(chat, person.id)) throw unauthorized();
+  const after = query.get('after');
+  if (after !== null && !/^\d{1,10}$/.test(after)) {
+    throw new HoldfastError('invalid_argument', 'after must be the seq of a message.');
   }
+  const seq = Math.min(Number(after ?? chat.lastSeq), chat.lastSeq);
+  return { chat, person, seq, isLive: query.get('live') === '1' };
+}
 
-  /** Rejects with the error to send to the client. */
-  async admit(identifier: string, query: URLSearchParams, headers: IncomingHttpHeaders): Promise<Admitted> {
-    const ticket = query.get('ticket');
-    const chat = await this.#parts.chats.named(identifier);
-    const person = await (ticket === null
-      ? this.#parts.identities.identify(headers)
-      : this.#holderOf(ticket, chat, headers));
-    if (chat === undefined || !isMember(chat, person.id)) throw unauthorized();
-    const after = query.get('after');
-    if (after !== null && !/^\d{1,10}$/.test(after)) {
-      throw new HoldfastError('invalid_argument', 'after must be the seq of a message.');
-    }
-    const seq = Math.min(Number(after ?? chat.lastSeq), chat.lastSeq);
-    return { chat, person, seq, isLive: query.get('live') === '1' };
-  }
-
-  /** Presenting a ticket consumes it, whatever the outcome. */
-  async #holderOf(ticket: string, chat: Chat | undefined, headers: IncomingHttpHeaders): Promise<Person> {
-    const holder = await this.#parts.tickets.redeem(ticket);
-    if (holder === undefined) throw badCredentials();
-    if (holder.chatId !== chat?.id || !isOwnPage(headers)) throw unauthorized();
-    const person = await this.#parts.people.inSession(holder.userId, holder.session);
-    if (person === undefined) throw badCredentials();
-    return person;
-  }
+/** Presenting a ticket consumes it, whatever the outcome. */
+async function holderOf(
+  { tickets, people }: AdmissionParts,
+  ticket: string,
+  chat: Chat | undefined,
+  headers: IncomingHttpHeaders,
+): Promise<Person> {
+  const holder = await tickets.redeem(ticket);
+  if (holder === undefined) throw badCredentials();
+  if (holder.chatId !== chat?.id || !isOwnPage(headers)) throw unauthorized();
+  const person = await people.inSession(holder.userId, holder.session);
+  if (person === undefined) throw badCredentials();
+  return person;
 }
 
 const unauthorized = (): HoldfastError =>

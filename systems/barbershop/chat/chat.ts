@@ -4,7 +4,6 @@ import type { Guard } from 'holdfast/transactions';
 import type { Follower } from '../changes/follower.ts';
 import { userKey } from '../deletion/wire.ts';
 import { openIdentities } from '../tokens.ts';
-import { Admission } from './admission.ts';
 import { doubling } from './broken.ts';
 import { ChangedUsers } from './changed-users.ts';
 import { Chats } from './chats.ts';
@@ -12,7 +11,7 @@ import { Conversations } from './conversations.ts';
 import type { ChatEnvironment } from './environment.ts';
 import { Inbox } from './inbox.ts';
 import { Messages } from './messages.ts';
-import { Overviews } from './overviews.ts';
+import { listOverviews } from './overviews.ts';
 import { Peers } from './peers.ts';
 import { checkAt, People } from './people.ts';
 import type { Person } from './person.ts';
@@ -62,15 +61,15 @@ export async function openChat(context: Starting, environment: ChatEnvironment) 
   const sessions = new Sessions(changedUsers);
   let userChanges: Follower | undefined;
   const conversations = new Conversations({ inbox, readMarks, rooms, presence, peers, sessions }, context);
-  const admission = new Admission({ chats, tickets, people, identities });
   const isDoubling = context.env.broken === 'double-message';
   const join: Conversations['join'] = (connection, admitted) =>
     conversations.join(isDoubling ? doubling(connection) : connection, admitted);
-  const sockets = new Sockets({ admission, join }, context);
+  const sockets = new Sockets({ chats, tickets, people, identities, join }, context);
   return {
     chats,
     messages,
-    overviews: new Overviews(database, people, guard),
+    listOverviews: (userId: number, offset: number) =>
+      listOverviews({ database, people, guard }, userId, offset),
     readMarks,
     tickets,
     people,

@@ -91,7 +91,7 @@ export class Conversations {
       if (!member.isOpen) return;
       const verdict = allowance.take(clock.nowMs());
       // With the default `binaryType`, the data is a single buffer.
-      const frame = readClientFrame(data as Buffer, { isBinary, isLive: member.isLive });
+      const frame = readClientFrame(data as Buffer, isBinary, member.isLive);
       const id = 'id' in frame ? frame.id : undefined;
       if (verdict === 'spent') member.close(closeCode.flood, 'Too many messages.');
       else if (verdict === 'refused') member.say(errorFrame('Too many messages: wait a moment.', id));

@@ -48,7 +48,7 @@ export const handlers: Handlers<typeof ChatApi, Context, unknown, Caller> = {
     state.peers.chatDeleted(id);
   },
   overview: async ({ offset }, { state, user }) =>
-    (await state.overviews.list(user.id, offset)).map(({ chat, other, last, unread }) => ({
+    (await state.listOverviews(user.id, offset)).map(({ chat, other, last, unread }) => ({
       ...chat,
       with: other ? { id: other.id, first_name: other.firstName, last_name: other.lastName } : null,
       last: last ? { seq: chat.lastSeq, user_id: last.userId, text: last.text, at: timeOf(last) } : null,

@@ -95,16 +95,8 @@ export class Messages {
   }
 
   async isChatThere(chatId: number): Promise<boolean> {
-    return (
-      (
-        await this.#database
-          .selectFrom('chats')
-          .select('id')
-          .where('id', '=', chatId)
-          .where(isVisible)
-          .execute()
-      ).length > 0
-    );
+    const chat = this.#database.selectFrom('chats').select('id').where('id', '=', chatId).where(isVisible);
+    return (await chat.execute()).length > 0;
   }
 
   /** Returns the first messages after `seq`, in order. */
@@ -154,7 +146,6 @@ async function append(
   posts: readonly [number, Post][],
   atMs: number,
 ): Promise<ReadonlyMap<number, Row>> {
-  if (posts.length === 0) return new Map();
   const chatIds = chatIdsOf(posts.map(([, post]) => post));
   const lastSeqs = new Map(chats.map((chat) => [chat.id, chat.lastSeq]));
   const rows = new Map<number, Row>();

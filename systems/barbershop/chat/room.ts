@@ -39,10 +39,6 @@ export class Room {
     }
   }
 
-  send(frame: Buffer): void {
-    for (const member of this.members) member.say(frame);
-  }
-
   /** Delivers one page of messages, and returns whether there may be more. */
   async #deliverSome(): Promise<boolean> {
     const ready = [...this.members].filter(({ isReady }) => isReady);

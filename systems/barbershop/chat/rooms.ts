@@ -23,7 +23,7 @@ export class Rooms {
     const room = this.#rooms.get(chatId) ?? new Room(chatId, this.#messages);
     this.#rooms.set(chatId, room);
     room.members.add(member);
-    void this.#deliver(chatId, true);
+    void this.deliver(chatId, true);
   }
 
   leave(chatId: number, member: Member): void {
@@ -37,13 +37,8 @@ export class Rooms {
     if (this.#rooms.get(chatId)?.take(stored) === false) void this.deliver(chatId);
   }
 
-  /** Reads and delivers any new messages of a chat. */
-  deliver(chatId: number): Promise<void> {
-    return this.#deliver(chatId);
-  }
-
   send(chatId: number, frame: Buffer): void {
-    this.#rooms.get(chatId)?.send(frame);
+    for (const member of this.#rooms.get(chatId)?.members ?? []) member.say(frame);
   }
 
   /** Sends a frame to live members only, except the user who caused it. */
@@ -82,7 +77,7 @@ export class Rooms {
     // A notification lost meanwhile may be for a room that was already checked.
     while (this.#hasMissed) {
       this.#hasMissed = false;
-      for (const chatId of [...this.#rooms.keys()]) await this.#deliver(chatId, true);
+      for (const chatId of [...this.#rooms.keys()]) await this.deliver(chatId, true);
     }
     this.#isCatchingUp = false;
   }
@@ -92,8 +87,8 @@ export class Rooms {
     this.#isClosed = true;
   }
 
-  /** `mayBeGone`: the chat may have been deleted without this instance being notified. */
-  async #deliver(chatId: number, mayBeGone = false): Promise<void> {
+  /** Reads and delivers new messages. `mayBeGone`: this instance may have missed the chat's deletion. */
+  async deliver(chatId: number, mayBeGone = false): Promise<void> {
     const { host, log } = this.#context;
     if (this.#isClosed) return;
     try {
@@ -102,7 +97,7 @@ export class Rooms {
     } catch (error) {
       if (this.#isClosed) return;
       log.warn({ chat: chatId, status: 'messages wait in the database', error });
-      host.clock.setTimer(limits.retryMs, () => void this.#deliver(chatId, mayBeGone));
+      host.clock.setTimer(limits.retryMs, () => void this.deliver(chatId, mayBeGone));
     }
   }
 }

@@ -4,13 +4,12 @@ import type { Timer } from 'holdfast/host';
 import type { ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import { WebSocket, WebSocketServer } from 'ws';
-import type { Admission, Admitted } from './admission.ts';
+import { type AdmissionParts, type Admitted, admit } from './admission.ts';
 import { limits } from './limits.ts';
 import type { Connection } from './member.ts';
 import { closeCode, errorFrame } from './wire.ts';
 
-export interface SocketsOptions {
-  readonly admission: Admission;
+export interface SocketsOptions extends AdmissionParts {
   readonly join: (connection: Connection, admitted: Admitted) => void;
 }
 
@@ -54,9 +53,8 @@ export class Sockets {
       return;
     }
     this.#server.handleUpgrade(request, socket, head, (opened) => {
-      const { headers } = request;
       void this.#open({ socket: opened, stream: socket }, () =>
-        this.#options.admission.admit(identifier, new URLSearchParams(query), headers),
+        admit(this.#options, identifier, new URLSearchParams(query), request.headers),
       );
     });
   };
@@ -75,7 +73,7 @@ export class Sockets {
     await Promise.all([...this.#server.clients].map(closed));
   }
 
-  async #open(connection: Connection, admit: () => Promise<Admitted>): Promise<void> {
+  async #open(connection: Connection, authorize: () => Promise<Admitted>): Promise<void> {
     const { socket } = connection;
     // ws closes the connection on a protocol error.
     socket.on('error', () => {});
@@ -84,7 +82,7 @@ export class Sockets {
     // Frames that arrive before authentication stay in the socket.
     socket.pause();
     try {
-      const admitted = await admit();
+      const admitted = await authorize();
       if (socket.readyState === WebSocket.OPEN) this.#options.join(connection, admitted);
     } catch (error) {
       this.#reject(socket, error);

@@ -1,3 +1,4 @@
+import { jsonOrUndefined } from 'holdfast/std';
 import { limits } from '../limits.ts';
 
 /** A frame from a client, such as `{"type":"chat_message","message":"Hello","id":"any"}`. */
@@ -9,14 +10,9 @@ export type ClientFrame =
   /** An invalid frame. `id` identifies the refused message. */
   | { readonly type: 'wrong'; readonly why: string; readonly id?: string | undefined };
 
-export interface FrameKind {
-  readonly isBinary: boolean;
-  readonly isLive: boolean;
-}
-
-export function readClientFrame(bytes: Uint8Array, { isBinary, isLive }: FrameKind): ClientFrame {
+export function readClientFrame(bytes: Uint8Array, isBinary: boolean, isLive: boolean): ClientFrame {
   if (isBinary) return wrong('Frames must be text.');
-  const frame = parsed(decoder.decode(bytes));
+  const frame = jsonOrUndefined(decoder.decode(bytes));
   if (bytes.length > limits.frameBytesMax) {
     return wrong(`A frame may have ${limits.frameBytesMax} bytes.`, idIn(frame));
   }
@@ -62,11 +58,3 @@ function readIn({ seq }: Fields): ClientFrame {
 const isStorable = (text: string): boolean => text.isWellFormed() && !text.includes('\0');
 
 const wrong = (why: string, id?: string): ClientFrame => ({ type: 'wrong', why, id });
-
-function parsed(json: string): unknown {
-  try {
-    return JSON.parse(json);
-  } catch {
-    return undefined;
-  }
-}
