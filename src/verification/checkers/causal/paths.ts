@@ -7,7 +7,7 @@ export type Why =
   | { readonly type: 'reads-from' }
   /** A final state is read after everything. */
   | { readonly type: 'end' }
-  /** The order follows from the value that `read` returned. The link's `from` is in that read's causal past. */
+  /** The order follows from the value that `read` returned, whose causal past has the link's `from`. */
   | { readonly type: 'inferred'; readonly read: number };
 
 export interface Link {
