@@ -43,8 +43,9 @@ export function checkName(name: string): void {
 export function defineJob<const Name extends string, Payload extends Schema>(
   name: Name,
   payload: Payload,
-  { group }: { readonly group?: (payload: OutputOf<Payload>) => string | number } = {},
+  options: { readonly group?: (payload: OutputOf<Payload>) => string | number } = {},
 ): JobType<Name, Payload> {
+  const { group } = options;
   checkName(name);
   if (!isSchema(payload) || (group !== undefined && typeof group !== 'function'))
     refuse(`${name} needs a Standard Schema for its payload, and optionally a function for its group.`);

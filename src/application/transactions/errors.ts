@@ -22,7 +22,8 @@ export class TransactionError extends HoldfastError {
   readonly reason: string | undefined;
   readonly data: unknown;
 
-  constructor(transactionId: string, { code, message, step, reason, data }: Failure) {
+  constructor(transactionId: string, failure: Failure) {
+    const { code, message, step, reason, data } = failure;
     const mayHaveExecuted = code === 'deadline_exceeded' || code === 'unknown';
     super(code, message, { mayHaveExecuted, ...(code === 'unavailable' && { retryAfterMs: 1_000 }) });
     this.transactionId = transactionId;

@@ -91,7 +91,8 @@ export class Database<Tables> extends Kysely<Tables> {
    * Sends reads to replicas where there are any. A read sees everything that was committed before it began,
    * or more than `stalenessMsMax` before it began.
    */
-  replica({ stalenessMsMax = 0 }: { readonly stalenessMsMax?: number } = {}): ReadonlyKysely<Tables> {
+  replica(options: { readonly stalenessMsMax?: number } = {}): ReadonlyKysely<Tables> {
+    const { stalenessMsMax = 0 } = options;
     if (!(stalenessMsMax >= 0)) {
       throw new HoldfastError('internal', `stalenessMsMax must be 0 or more, not ${stalenessMsMax}.`);
     }
