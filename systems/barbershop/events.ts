@@ -1,4 +1,4 @@
-import { defineEvent } from 'holdfast/events';
+import { defineEvent } from 'holdfast';
 import { z } from 'zod';
 
 // Events outlive the accounts that they are about, so they carry no message text and no customer's name.

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineScenario, type Simulated } from 'holdfast/simulate';
+import { defineScenario, type Simulated } from 'holdfast/testing';
 import { Chatter } from './load/chatter.ts';
 
 /** Enough messages to trigger the deliberate bug `double-message`. */

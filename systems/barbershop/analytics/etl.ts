@@ -1,4 +1,5 @@
-import { describeError, HoldfastError } from 'holdfast/std';
+import { HoldfastError } from 'holdfast';
+import { describeError } from 'holdfast/std';
 import type { UpgradeGate } from '../upgrade/gate.ts';
 import { Extractor, type ExtractorContext } from './extractor.ts';
 import { asOf } from './reports.ts';

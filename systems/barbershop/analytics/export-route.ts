@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
-import { type RawBuilder, sql } from 'holdfast/database';
+import { HoldfastError, sql } from 'holdfast';
+import type { RawBuilder } from 'holdfast/database';
 import type { ServiceContext } from 'holdfast/service';
-import { HoldfastError } from 'holdfast/std';
 import { limits } from './limits.ts';
 import { type After, type ExportPage, exportPath, type Rows, type Table } from './wire.ts';
 

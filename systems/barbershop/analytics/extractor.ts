@@ -1,6 +1,6 @@
+import { HoldfastError } from 'holdfast';
 import { type EventFeed, openFeed } from 'holdfast/events';
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
-import { HoldfastError } from 'holdfast/std';
 import { limits } from './limits.ts';
 import type { Source } from './sources.ts';
 import { type Checkpoint, quoted, type Warehouse } from './warehouse.ts';

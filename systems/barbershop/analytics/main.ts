@@ -1,5 +1,6 @@
+import { variable } from 'holdfast';
 import { faultsAllowedBy, nodeHost } from 'holdfast/host/node';
-import { exitOnBadUsage, readVariables, runService, variable } from 'holdfast/service';
+import { exitOnBadUsage, readVariables, runService } from 'holdfast/service';
 import { limits } from './limits.ts';
 import { analyticsService } from './service.ts';
 

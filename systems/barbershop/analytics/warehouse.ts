@@ -1,8 +1,9 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type DuckDBAppender, type DuckDBConnection, DuckDBInstance } from '@duckdb/node-api';
+import { HoldfastError } from 'holdfast';
 import type { FeedCursor } from 'holdfast/events';
-import { describeError, HoldfastError } from 'holdfast/std';
+import { describeError } from 'holdfast/std';
 import { limits } from './limits.ts';
 import type { After, Batch, Table } from './wire.ts';
 

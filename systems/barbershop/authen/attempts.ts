@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
-import { type Database, sql } from 'holdfast/database';
+import { type Database, HoldfastError, sql } from 'holdfast';
 import type { Clock } from 'holdfast/host';
-import { HoldfastError } from 'holdfast/std';
 import { usernameKey } from './core/fields.ts';
 import { limits } from './limits.ts';
 import type { Tables } from './schema.ts';

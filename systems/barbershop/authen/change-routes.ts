@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
+import { HoldfastError } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
-import { HoldfastError } from 'holdfast/std';
 import type { Authen } from './authen.ts';
 
 type ChangesQuery = { readonly Querystring: { readonly after?: unknown } };

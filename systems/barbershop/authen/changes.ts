@@ -1,4 +1,4 @@
-import type { Database, Transaction } from 'holdfast/database';
+import type { Database, Transaction } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import type { ChangedUser } from '../changes/changed-user.ts';
 import { pause } from '../changes/pause.ts';

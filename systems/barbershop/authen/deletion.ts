@@ -1,5 +1,5 @@
+import { HoldfastError } from 'holdfast';
 import type { Clock } from 'holdfast/host';
-import { HoldfastError } from 'holdfast/std';
 import type { Action, ActionContext } from 'holdfast/transactions';
 import { type Deletion, onAccount } from '../deletion/wire.ts';
 import type { Tables } from './schema.ts';

@@ -1,4 +1,5 @@
-import { readVariables, type Variables, variable } from 'holdfast/service';
+import { variable } from 'holdfast';
+import { readVariables, type Variables } from 'holdfast/service';
 import { limits } from './limits.ts';
 
 const schema = {

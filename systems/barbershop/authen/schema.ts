@@ -1,4 +1,4 @@
-import type { Generated, Migrations } from 'holdfast/database';
+import type { Generated, Migrations } from 'holdfast';
 import type { UserType } from './core/fields.ts';
 
 export interface Tables {

@@ -1,4 +1,4 @@
-import type { Database } from 'holdfast/database';
+import type { Database } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import { SigningKeys } from 'holdfast/identity';
 import { issuerName } from '../tokens.ts';

@@ -1,4 +1,4 @@
-import { type Database, isOutcomeUnknown, sql, type Transaction } from 'holdfast/database';
+import { type Database, isOutcomeUnknown, sql, type Transaction } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
 import { unguarded } from '../deletion/unguarded.ts';
 import { userKey } from '../deletion/wire.ts';

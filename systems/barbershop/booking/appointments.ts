@@ -1,4 +1,4 @@
-import { type Database, sql, type Transaction } from 'holdfast/database';
+import { type Database, sql, type Transaction } from 'holdfast';
 import { AppointmentChanged, AppointmentErased } from './events.ts';
 import type { Slot } from './hours.ts';
 import { limits } from './limits.ts';

@@ -1,4 +1,4 @@
-import { defineEvent } from 'holdfast/events';
+import { defineEvent } from 'holdfast';
 import { z } from 'zod';
 import { states } from './states.ts';
 

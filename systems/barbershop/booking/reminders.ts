@@ -1,5 +1,5 @@
+import { defineJob } from 'holdfast';
 import type { Clock } from 'holdfast/host';
-import { defineJob } from 'holdfast/jobs';
 import { z } from 'zod';
 import { type Appointment, findAppointment, type Tx } from './appointments.ts';
 import { type DeletionParts, isDeactivated } from './deletion.ts';

@@ -1,6 +1,6 @@
+import { defineSaga, HoldfastError } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
-import { HoldfastError } from 'holdfast/std';
-import { defineSaga, type TransactionClients } from 'holdfast/transactions';
+import type { TransactionClients } from 'holdfast/transactions';
 import { z } from 'zod';
 import type { Notice } from '../chat/notices.ts';
 import { type Appointment, findAppointment, setState, type Tx } from './appointments.ts';

@@ -1,4 +1,4 @@
-import type { Generated, Migrations } from 'holdfast/database';
+import type { Generated, Migrations } from 'holdfast';
 import type { State } from './states.ts';
 
 export interface Tables {

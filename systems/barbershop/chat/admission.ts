@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { HoldfastError } from 'holdfast/std';
+import { HoldfastError } from 'holdfast';
 import { badCredentials, type Identities } from '../tokens.ts';
 import { type Chat, type Chats, isMember } from './chats.ts';
 import type { People } from './people.ts';

@@ -1,4 +1,4 @@
-import { type Database, sql } from 'holdfast/database';
+import { type Database, sql } from 'holdfast';
 import type { ChangedUser } from '../changes/changed-user.ts';
 import { eraseUser } from './deletion.ts';
 import type { Person } from './person.ts';

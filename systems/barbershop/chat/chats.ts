@@ -1,6 +1,5 @@
-import { type Database, sql, type Transaction } from 'holdfast/database';
+import { type Database, HoldfastError, sql, type Transaction } from 'holdfast';
 import type { Random } from 'holdfast/host';
-import { HoldfastError } from 'holdfast/std';
 import type { Guard } from 'holdfast/transactions';
 import { unguarded } from '../deletion/unguarded.ts';
 import { memberKeys } from '../deletion/wire.ts';

@@ -1,6 +1,5 @@
-import { isOutcomeUnknown } from 'holdfast/database';
+import { HoldfastError, isOutcomeUnknown } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
-import { HoldfastError } from 'holdfast/std';
 import type { WebSocket } from 'ws';
 import type { Admitted } from './admission.ts';
 import { Allowance } from './core/allowance.ts';

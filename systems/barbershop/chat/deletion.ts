@@ -1,4 +1,4 @@
-import { sql, type Transaction } from 'holdfast/database';
+import { sql, type Transaction } from 'holdfast';
 import type { Action, ActionContext } from 'holdfast/transactions';
 import { type Deletion, onAccount } from '../deletion/wire.ts';
 import { hasMember, removeChat } from './chats.ts';

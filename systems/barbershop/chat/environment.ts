@@ -1,5 +1,5 @@
-import { readVariables, type Variables, variable } from 'holdfast/service';
-import { HoldfastError } from 'holdfast/std';
+import { HoldfastError, variable } from 'holdfast';
+import { readVariables, type Variables } from 'holdfast/service';
 import { limits } from './limits.ts';
 
 const redisUrl = variable.custom('redis://host:6379', (url) => {

@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { type Selectable, sql } from 'holdfast/database';
+import { type Selectable, sql } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
 import { exportRoute } from '../analytics/export-route.ts';
 import type { Tables } from './schema.ts';

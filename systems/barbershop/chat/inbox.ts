@@ -1,7 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { isOutcomeUnknown } from 'holdfast/database';
+import { HoldfastError, isOutcomeUnknown } from 'holdfast';
 import { after, type Clock } from 'holdfast/host';
-import { HoldfastError } from 'holdfast/std';
 import { limits } from './limits.ts';
 import { chatIdsOf, type Message, type Messages, type Post, type Verdict } from './messages.ts';
 

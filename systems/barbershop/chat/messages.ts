@@ -1,4 +1,4 @@
-import { type Database, type Selectable, sql, type Transaction } from 'holdfast/database';
+import { type Database, type Selectable, sql, type Transaction } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import type { Guard } from 'holdfast/transactions';
 import { unguarded } from '../deletion/unguarded.ts';

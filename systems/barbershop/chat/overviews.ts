@@ -1,4 +1,4 @@
-import { type Database, sql } from 'holdfast/database';
+import { type Database, sql } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
 import { memberKeys } from '../deletion/wire.ts';
 import { type Chat, chatColumns, hasMember, isVisible } from './chats.ts';

@@ -1,6 +1,6 @@
 import { createClient } from '@connectrpc/connect';
+import { HoldfastError } from 'holdfast';
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
-import { HoldfastError } from 'holdfast/std';
 import { Authen } from '../authen/gen/authen_pb.js';
 import { limits } from './limits.ts';
 import type { Person } from './person.ts';

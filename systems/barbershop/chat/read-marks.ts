@@ -1,4 +1,4 @@
-import { type Database, sql, type Transaction } from 'holdfast/database';
+import { type Database, sql, type Transaction } from 'holdfast';
 import type { Chat } from './chats.ts';
 import type { Tables } from './schema.ts';
 

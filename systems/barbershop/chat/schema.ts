@@ -1,4 +1,4 @@
-import type { Generated, Migrations } from 'holdfast/database';
+import type { Generated, Migrations } from 'holdfast';
 
 export interface Tables {
   chats: {

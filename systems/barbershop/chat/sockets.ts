@@ -1,8 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { HoldfastError } from 'holdfast';
 import type { Timer } from 'holdfast/host';
 import type { ServiceContext } from 'holdfast/service';
-import { HoldfastError } from 'holdfast/std';
 import { WebSocket, WebSocketServer } from 'ws';
 import { type AdmissionParts, type Admitted, admit } from './admission.ts';
 import { limits } from './limits.ts';

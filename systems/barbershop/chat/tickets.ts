@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { Database } from 'holdfast/database';
+import type { Database } from 'holdfast';
 import type { Host } from 'holdfast/host';
 import { limits } from './limits.ts';
 import type { Tables } from './schema.ts';

@@ -1,5 +1,5 @@
+import { HoldfastError } from 'holdfast';
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
-import { HoldfastError } from 'holdfast/std';
 import type { ChangedUser } from '../changes/changed-user.ts';
 import { Follower } from '../changes/follower.ts';
 import type { ChangedUsers } from './changed-users.ts';

@@ -1,10 +1,5 @@
-import { HoldfastError } from 'holdfast/std';
-import {
-  defineSaga,
-  defineTransactionRoute,
-  defineTwoPhaseCommit,
-  type RouteCaller,
-} from 'holdfast/transactions';
+import { defineSaga, defineTwoPhaseCommit, HoldfastError } from 'holdfast';
+import { defineTransactionRoute, type RouteCaller } from 'holdfast/transactions';
 import { z } from 'zod';
 import { Id, param } from '../contracts/schemas.ts';
 import { limits } from '../limits.ts';

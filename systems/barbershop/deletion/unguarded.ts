@@ -1,4 +1,4 @@
-import type { Database } from 'holdfast/database';
+import type { Database } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
 
 /** For code that uses a service's tables where no deletion runs, such as a benchmark. */

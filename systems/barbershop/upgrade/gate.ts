@@ -1,5 +1,5 @@
+import { HoldfastError } from 'holdfast';
 import type { Discovery, DiscoveryView, Instance } from 'holdfast/calls';
-import { HoldfastError } from 'holdfast/std';
 
 /**
  * The capabilities that authen and chat register, now that they respect prepared locks and publish events.
