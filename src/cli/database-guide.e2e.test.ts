@@ -13,6 +13,7 @@ it(
     onTestFinished(() => folder.close());
     mkdirSync(join(folder.path, 'node_modules'));
     symlinkSync(root, join(folder.path, 'node_modules/holdfast'), 'junction');
+    symlinkSync(join(root, 'node_modules/zod'), join(folder.path, 'node_modules/zod'), 'junction');
     folder.write('package.json', '{ "type": "module" }');
     const freePorts = 'registry: { port: 0 }, gateway: { port: 0 }, collector: false, console: false,';
     for (const [, name = '', code = ''] of guide.matchAll(/```ts\n\/\/ (\S+)\n(.*?)```/gs)) {
