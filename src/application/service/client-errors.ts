@@ -1,6 +1,7 @@
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Clock } from '../../foundation/host/index.ts';
+import { ignore } from '../../foundation/std/index.ts';
 import { type ErrorBody, type ErrorResponse, refusal } from './errors.ts';
 import type { ServiceLimits } from './limits.ts';
 
@@ -56,11 +57,7 @@ export class ClientErrors {
     }
     // node:http keeps the response in progress in `_httpMessage`, which its own error handler reads too.
     const response = (socket as Socket & { _httpMessage?: ServerResponse | null })._httpMessage;
-    if (response === undefined || response === null) {
-      this.refuse(socket, this.#responseTo(error, socket));
-      return;
-    }
-    if (!response.req.complete && !response.headersSent) {
+    if (!response || (!response.req.complete && !response.headersSent)) {
       this.refuse(socket, this.#responseTo(error, socket));
       return;
     }
@@ -96,9 +93,9 @@ export class ClientErrors {
     const timer = clock.setTimer(limits.lingerMs, () => socket.destroy());
     socket.once('close', () => timer.cancel());
     socket.once('end', () => socket.destroy());
-    socket.on('error', discard);
+    socket.on('error', ignore);
     // This also diverts the bytes from the parser, which has already failed.
-    socket.on('data', discard);
+    socket.on('data', ignore);
     socket.end();
     socket.resume();
   }
@@ -128,8 +125,6 @@ export class ClientErrors {
     return socket[lineSeen] !== true;
   }
 }
-
-function discard(): void {}
 
 const lineFeed = 0x0a;
 const tlsHandshake = 0x16;

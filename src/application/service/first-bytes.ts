@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Timer } from '../../foundation/host/index.ts';
+import { ignore } from '../../foundation/std/index.ts';
 import type { ConnectionsOptions } from './connections.ts';
 import { refusal } from './errors.ts';
 
@@ -8,64 +8,32 @@ export function startsWith(bytes: Buffer, start: Uint8Array): boolean {
 }
 
 /** Reads from a new connection until its protocol is known, for as long as a header may take. */
-export class FirstBytes {
-  readonly #socket: Socket;
-  readonly #needsMore: (bytes: Buffer) => boolean;
-  readonly #options: ConnectionsOptions;
-  readonly #done: (bytes: Buffer | undefined) => void;
-  readonly #timer: Timer;
-  #bytes: Buffer | undefined;
-
-  constructor(
-    socket: Socket,
-    needsMore: (bytes: Buffer) => boolean,
-    options: ConnectionsOptions,
-    done: (bytes: Buffer | undefined) => void,
-  ) {
-    this.#socket = socket;
-    this.#needsMore = needsMore;
-    this.#options = options;
-    this.#done = done;
-    this.#timer = options.clock.setTimer(options.limits.headersTimeoutMs, () => this.#tooSlow());
-    socket.on('data', this.#onData);
-    socket.on('end', this.#onEnd);
-    socket.on('error', this.#onError);
-    socket.on('close', this.#onClose);
-  }
-
-  readonly #onData = (chunk: Buffer): void => {
-    const bytes = this.#bytes === undefined ? chunk : Buffer.concat([this.#bytes, chunk]);
-    this.#bytes = bytes;
-    if (this.#needsMore(bytes)) return;
-    this.#socket.pause();
-    this.#settle(bytes);
+export function readFirstBytes(
+  socket: Socket,
+  needsMore: (bytes: Buffer) => boolean,
+  { clock, limits, clientErrors }: ConnectionsOptions,
+  done: (bytes: Buffer | undefined) => void,
+): void {
+  let received: Buffer | undefined;
+  const onData = (chunk: Buffer): void => {
+    received = received === undefined ? chunk : Buffer.concat([received, chunk]);
+    if (needsMore(received)) return;
+    socket.pause();
+    settle(received);
   };
-
-  readonly #onEnd = (): void => {
-    this.#socket.destroy();
+  const onEnd = (): void => void socket.destroy();
+  const onClose = (): void => settle(undefined);
+  const settle = (bytes: Buffer | undefined): void => {
+    timer.cancel();
+    socket.off('data', onData).off('end', onEnd).off('error', ignore).off('close', onClose);
+    done(bytes);
   };
-
-  // The peer reset the connection; `close` follows.
-  readonly #onError = (): void => {};
-
-  readonly #onClose = (): void => {
-    this.#settle(undefined);
-  };
-
-  #tooSlow(): void {
-    this.#settle(undefined);
-    const { clientErrors } = this.#options;
+  const timer = clock.setTimer(limits.headersTimeoutMs, () => {
+    settle(undefined);
     // A connection that sent nothing gets no response, because browsers open such connections in advance.
-    if (this.#bytes === undefined) this.#socket.destroy();
-    else clientErrors.refuse(this.#socket, refusal(408, 'The request did not arrive in time.'));
-  }
-
-  #settle(bytes: Buffer | undefined): void {
-    this.#timer.cancel();
-    this.#socket.off('data', this.#onData);
-    this.#socket.off('end', this.#onEnd);
-    this.#socket.off('error', this.#onError);
-    this.#socket.off('close', this.#onClose);
-    this.#done(bytes);
-  }
+    if (received === undefined) socket.destroy();
+    else clientErrors.refuse(socket, refusal(408, 'The request did not arrive in time.'));
+  });
+  // An error means that the peer reset the connection; `close` follows.
+  socket.on('data', onData).on('end', onEnd).on('error', ignore).on('close', onClose);
 }

@@ -34,7 +34,6 @@ export interface HttpOptions extends Serving {
 /** Creates a service's Fastify app, with limits, JSON bodies and error responses, but no routes. */
 export function createApp(options: HttpOptions): FastifyInstance {
   const { listener, intake, clientErrors, limits, rewriteUrl } = options;
-  const errors = new ErrorResponder(options);
   const app = fastify({
     serverFactory: (handle) => {
       intake.handleWith(handle);
@@ -50,7 +49,7 @@ export function createApp(options: HttpOptions): FastifyInstance {
     pluginTimeout: 0,
     routerOptions: { maxParamLength: limits.pathPartCharsMax },
     clientErrorHandler: (error, socket) => clientErrors.onClientError(error, socket),
-    frameworkErrors: (error, _request, reply) => errors.send(reply as never, toErrorResponse(error)),
+    frameworkErrors: (error, _request, reply) => sendError(options, reply as never, toErrorResponse(error)),
   });
   markCompilersAsDefault(app);
   readBodiesAsJson(app);
@@ -63,8 +62,8 @@ export function createApp(options: HttpOptions): FastifyInstance {
       return handled;
     };
   });
-  app.setErrorHandler((error, request, reply) => errors.onError(error, request, reply));
-  handleUnknownRoutes(app, errors);
+  app.setErrorHandler((error, request, reply) => onError(options, error, request, reply));
+  handleUnknownRoutes(app, options);
   return app;
 }
 
@@ -82,7 +81,7 @@ function noteRoutes(app: FastifyInstance): void {
 }
 
 /** Responds 404, or 405 with the methods that the path supports, without reading the request body. */
-function handleUnknownRoutes(app: FastifyInstance, errors: ErrorResponder): void {
+function handleUnknownRoutes(app: FastifyInstance, options: HttpOptions): void {
   const allowed = new AllowedMethods();
   app.addHook('onRoute', ({ method, url }) => allowed.add(method, url));
   app.register(async (scope) => {
@@ -92,69 +91,53 @@ function handleUnknownRoutes(app: FastifyInstance, errors: ErrorResponder): void
       const methods = allowed.of(url as string);
       if (methods.length === 0 || methods.includes(method as string)) {
         const path = (url as string).split('?', 1)[0] ?? '';
-        errors.send(reply, refusal(404, `There is nothing at ${method} ${path.slice(0, 200)}.`));
+        sendError(options, reply, refusal(404, `There is nothing at ${method} ${path.slice(0, 200)}.`));
         return;
       }
       const allow = methods.join(', ');
-      errors.send(reply, { ...refusal(405, `${method} is not possible here, only ${allow}.`), allow });
+      sendError(options, reply, {
+        ...refusal(405, `${method} is not possible here, only ${allow}.`),
+        allow,
+      });
     });
   });
 }
 
-class ErrorResponder {
-  readonly #options: HttpOptions;
+function sendError(options: HttpOptions, reply: FastifyReply, response: ErrorResponse): void {
+  const errorBody = wantsEnvelope(reply.request.headers) ? defaultErrorBody : options.errorBody;
+  const body = JSON.stringify(errorBody(response));
+  reply.code(response.status).headers(errorHeaders(response));
+  reply.type('application/json; charset=utf-8').send(body);
+}
 
-  constructor(options: HttpOptions) {
-    this.#options = options;
+function onError(options: HttpOptions, error: unknown, request: FastifyRequest, reply: FastifyReply): void {
+  const response =
+    error instanceof Error && (error as FastifyError).code === 'FST_ERR_CTP_BODY_TOO_LARGE'
+      ? refusal(413, `The body is too large: it may have ${request.routeOptions.bodyLimit} bytes.`)
+      : toErrorResponse(error);
+  const { complete, socket } = request.raw;
+  // Fastify closes the connection after any invalid body, but it is reusable if the body was fully read.
+  if (complete) reply.removeHeader('connection');
+  // node:http calls `destroySoon` after the response; further input must not reset the connection.
+  else socket.destroySoon = () => options.clientErrors.closeGently(socket);
+  const context = servedBy(reply.raw)?.context;
+  if (context !== undefined) context.thrown = error;
+  if (error instanceof AssertionFailure) {
+    crashAfter(options, error, reply);
+  } else if (response.status >= 500 && !isDueToDisconnect(error, request)) {
+    options.log.error({ endpoint: endpointOf(request), status: 'error', error });
   }
+  sendError(options, reply, response);
+}
 
-  send(reply: FastifyReply, response: ErrorResponse): void {
-    const errorBody = wantsEnvelope(reply.request.headers) ? defaultErrorBody : this.#options.errorBody;
-    const body = JSON.stringify(errorBody(response));
-    reply.code(response.status).headers(errorHeaders(response));
-    reply.type('application/json; charset=utf-8').send(body);
-  }
-
-  onError(error: unknown, request: FastifyRequest, reply: FastifyReply): void {
-    const response =
-      error instanceof Error ? this.#toErrorResponse(error, request) : toErrorResponse(error);
-    // Fastify closes the connection after any invalid body, but it is reusable if the body was fully read.
-    if (request.raw.complete) reply.removeHeader('connection');
-    else this.#closeGentlyAfter(request);
-    const context = servedBy(reply.raw)?.context;
-    if (context !== undefined) context.thrown = error;
-    if (error instanceof AssertionFailure) {
-      this.#crashAfter(error, reply);
-    } else if (response.status >= 500 && !isDueToDisconnect(error, request)) {
-      this.#options.log.error({ endpoint: endpointOf(request), status: 'error', error });
-    }
-    this.send(reply, response);
-  }
-
-  #toErrorResponse(error: Error, request: FastifyRequest): ErrorResponse {
-    if ((error as FastifyError).code === 'FST_ERR_CTP_BODY_TOO_LARGE') {
-      const { bodyLimit } = request.routeOptions;
-      return refusal(413, `The body is too large: it may have ${bodyLimit} bytes.`);
-    }
-    return toErrorResponse(error);
-  }
-
-  /** node:http calls `destroySoon` after the response; further input must not reset the connection. */
-  #closeGentlyAfter(request: FastifyRequest): void {
-    const { socket } = request.raw;
-    socket.destroySoon = () => this.#options.clientErrors.closeGently(socket);
-  }
-
-  #crashAfter(error: AssertionFailure, reply: FastifyReply): void {
-    reply.header('connection', 'close');
-    const { host, limits, onBug } = this.#options;
-    // A caller that does not read its response must not keep a broken process alive.
-    const timer = host.clock.setTimer(limits.bugAnswerMs, () => onBug(error));
-    reply.raw.once('close', () => {
-      timer.cancel();
-      onBug(error);
-    });
-  }
+function crashAfter({ host, limits, onBug }: Serving, error: AssertionFailure, reply: FastifyReply): void {
+  reply.header('connection', 'close');
+  // A caller that does not read its response must not keep a broken process alive.
+  const timer = host.clock.setTimer(limits.bugAnswerMs, () => onBug(error));
+  reply.raw.once('close', () => {
+    timer.cancel();
+    onBug(error);
+  });
 }
 
 /** A bug is logged even if the caller has left, unlike the errors that its leaving causes. */

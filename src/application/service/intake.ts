@@ -1,5 +1,4 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
-import type { Host } from '../../foundation/host/index.ts';
 import {
   addresseeHeader,
   type CallContext,
@@ -11,25 +10,19 @@ import { AbandonedHandlers } from './abandoned.ts';
 import { Admission } from './admission.ts';
 import { batched } from './batching.ts';
 import type { ClientErrors } from './client-errors.ts';
-import { type ErrorBody, type ErrorResponse, errorHeaders, refusal } from './errors.ts';
+import { type ErrorResponse, errorHeaders, refusal } from './errors.ts';
 import { PauseGate } from './faults.ts';
 import { isAlwaysAnswered } from './health.ts';
-import type { ServiceLimits } from './limits.ts';
+import type { Serving } from './serving.ts';
 import { hasOneHost, toOriginForm } from './target.ts';
-import type { RequestTelemetry } from './telemetry/requests.ts';
 import { noteServed, Served, servedBy } from './telemetry/served.ts';
 
 type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 
-export interface IntakeOptions {
+export interface IntakeOptions extends Pick<Serving, 'host' | 'limits' | 'errorBody' | 'requests'> {
   /** The name of the service, and the one that it is registered by if it runs as a `command`. */
   readonly names: readonly string[];
-  readonly host: Host;
-  readonly limits: ServiceLimits;
-  readonly errorBody: ErrorBody;
   readonly clientErrors: ClientErrors;
-  /** Records each finished request, except those to the platform's endpoints. */
-  readonly requests?: RequestTelemetry | undefined;
 }
 
 /**

@@ -1,15 +1,12 @@
 import type * as http from 'node:http';
 import type { Http2Server } from 'node:http2';
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
-import type { Clock } from '../../foundation/host/index.ts';
 import { assert, must } from '../../foundation/std/index.ts';
-import type { ClientErrors } from './client-errors.ts';
-import { Connections } from './connections.ts';
+import { Connections, type ConnectionsOptions } from './connections.ts';
 import { countedResponses } from './counted-responses.ts';
 import { refusal } from './errors.ts';
-import { FirstBytes, startsWith } from './first-bytes.ts';
+import { readFirstBytes, startsWith } from './first-bytes.ts';
 import type { AcceptWebSocket, DirectPort, HttpFront, MakeFront } from './front.ts';
-import type { ServiceLimits } from './limits.ts';
 import type { OwnProtocol } from './own-protocol.ts';
 import type { PortTls } from './port-tls.ts';
 import { hasOneHost } from './target.ts';
@@ -22,10 +19,7 @@ const { createServer } = process.getBuiltinModule('node:http');
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1');
 const prefaceLine = preface.subarray(0, 'PRI * HTTP/2.0\r\n'.length);
 
-export interface ListenerOptions {
-  readonly clock: Clock;
-  readonly limits: ServiceLimits;
-  readonly clientErrors: ClientErrors;
+export interface ListenerOptions extends ConnectionsOptions {
   readonly onRequest: http.RequestListener;
   /** Takes HTTP/2 connections. Without it they are refused. */
   readonly http2: Http2Server | undefined;
@@ -225,7 +219,7 @@ export class PortListener {
     const needsMore = (bytes: Buffer): boolean =>
       tls?.needsMore(bytes) ||
       starts.some((start) => bytes.length < start.length && bytes.equals(start.subarray(0, bytes.length)));
-    new FirstBytes(socket, needsMore, this.#options, (bytes) => {
+    readFirstBytes(socket, needsMore, this.#options, (bytes) => {
       if (bytes !== undefined && tls?.isHello(bytes) && !this.#options.clientErrors.isClosing(socket)) {
         tls.accept(socket, bytes, (secure) => {
           if (secure !== undefined) this.#detectProtocol(secure, undefined);

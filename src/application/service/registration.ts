@@ -95,7 +95,7 @@ export class RegistrySide {
    * once. A registry that is silent or keeps showing the instance as ready is waited for, so bound the wait
    * and then call `stop`.
    */
-  watchersKnow(): WatchersKnow {
+  watchersKnow(): { readonly known: Promise<unknown>; stop(): Promise<unknown> } {
     const service = this.#service;
     const createRegistryClient = this.#createClient;
     if (createRegistryClient === undefined || service === undefined) {
@@ -138,12 +138,6 @@ export class RegistrySide {
       });
     });
   }
-}
-
-/** A wait for the registries to publish a change. `stop` ends the watches in any case. */
-export interface WatchersKnow {
-  readonly known: Promise<unknown>;
-  stop(): Promise<unknown>;
 }
 
 /** Base URLs by service: `{ 'echo-a': 'http://127.0.0.1:8080' }`. Undefined uses the registry. */

@@ -49,20 +49,18 @@ class ProcessLifecycle {
     if (this.#hasParent) process.on('disconnect', () => void this.#stop(limits.orphanDrainMs));
     this.#notifyParent({ state: 'starting', port: 0 });
     try {
-      const service = await startService(this.#definition, {
+      this.#service = await startService(this.#definition, {
         ...this.#options,
         env: process.env,
         log: this.#log,
         onState: (news) => this.#notifyParent(news),
-        onBug: () => this.#exit(1),
+        onBug: () => process.exit(1),
       });
-      this.#service = service;
     } catch (error) {
       this.#log.error({ error: error instanceof HoldfastError ? error.message : error });
       // A silent log level applies only to the running service, not to a failure to start.
       if (!this.#log.enables('error')) process.stderr.write(`${describeError(error)}\n`);
-      this.#exit(1);
-      return;
+      process.exit(1);
     }
     // A stop signal arrived during start-up.
     if (this.#isStopping) await this.#drain(undefined);
@@ -88,39 +86,32 @@ class ProcessLifecycle {
     const count = (this.#signals.get(signal) ?? 0) + 1;
     this.#signals.set(signal, count);
     const isSecond = this.#hasParent ? count > 1 : this.#isStopping;
-    if (isSecond) this.#exit(1);
+    if (isSecond) process.exit(1);
     else void this.#stop(undefined);
   }
 
   async #stop(timeoutMs: number | undefined): Promise<void> {
     if (timeoutMs !== undefined) {
       // An orphan exits in time, whatever delays the drain.
-      setTimeout(() => this.#exit(1), timeoutMs + limits.bugAnswerMs);
+      setTimeout(() => process.exit(1), timeoutMs + limits.bugAnswerMs);
     }
     if (this.#isStopping) return;
     this.#isStopping = true;
-    if (this.#service === undefined) {
-      // The service is still starting, so no request is in flight.
-      this.#exit(0);
-      return;
-    }
+    // A service that is still starting has no request in flight.
+    if (this.#service === undefined) process.exit(0);
     await this.#drain(timeoutMs);
   }
 
   async #drain(timeoutMs: number | undefined): Promise<void> {
     await this.#service?.drain(timeoutMs);
     await this.#log.flush();
-    this.#exit(0);
+    process.exit(0);
   }
 
   #crash(error: unknown): void {
     this.#log.fatal({ error: error instanceof Object ? error : String(error) });
-    this.#exit(1);
-  }
-
-  #exit(code: number): never {
     // Log lines that still wait are written as the process exits.
-    process.exit(code);
+    process.exit(1);
   }
 
   #notifyParent(news: Partial<StateUpdate>): void {

@@ -1,6 +1,4 @@
-import type { FastifyInstance, onRequestHookHandler } from 'fastify';
 import { parseEnvironment, type ServiceEnvironment, type Variables } from './environment.ts';
-import { internalPrefix } from './health.ts';
 import { limits as defaultLimits, type ServiceLimits } from './limits.ts';
 
 /** @internal One setting, formatted for display. */
@@ -19,14 +17,6 @@ export interface Settings {
   /** The other variables that the topology sets for this service. */
   readonly own: readonly Setting[];
   readonly limits: readonly Setting[];
-}
-
-export function addSettingsRoute(
-  app: FastifyInstance,
-  settings: () => Settings,
-  requireKey: onRequestHookHandler,
-): void {
-  app.get(`${internalPrefix}settings`, { onRequest: requireKey }, settings);
 }
 
 export function settingsOf(env: ServiceEnvironment, limits: ServiceLimits): Settings {

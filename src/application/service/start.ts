@@ -16,7 +16,7 @@ import { withFallback } from './errors.ts';
 import { addFaultRoutes } from './faults.ts';
 import type { DirectRoute } from './front.ts';
 import type { GrpcSide } from './grpc.ts';
-import { addHealthRoutes } from './health.ts';
+import { addHealthRoutes, internalPrefix } from './health.ts';
 import { createApp } from './http.ts';
 import { Intake } from './intake.ts';
 import { keyGuard } from './key.ts';
@@ -32,7 +32,7 @@ import { PortTls } from './port-tls.ts';
 import { announcedHost, RegistrySide } from './registration.ts';
 import type { RunningService, StartOptions } from './running.ts';
 import type { Serving } from './serving.ts';
-import { addSettingsRoute, settingsOf } from './settings.ts';
+import { settingsOf } from './settings.ts';
 import { messageHandler } from './telemetry/messages.ts';
 import { ServiceTelemetry } from './telemetry/telemetry.ts';
 import { readVariables } from './variables.ts';
@@ -241,7 +241,9 @@ class Service implements RunningService {
     addFaultRoutes(app, host.faults, requireKey);
     addEjectionRoutes(app, (isEjected) => setEjected(this, this.#parts(), isEjected), requireKey);
     addCallsRoute(app, this.#outbound.all, requireKey);
-    addSettingsRoute(app, () => settingsOf(this.#env, this.#limits), requireKey);
+    app.get(`${internalPrefix}settings`, { onRequest: requireKey }, () =>
+      settingsOf(this.#env, this.#limits),
+    );
     app.register(async (scope) => {
       const { broken } = this.#env;
       if (broken !== undefined) {
@@ -297,18 +299,14 @@ class Service implements RunningService {
   }
 
   async #listen(): Promise<void> {
-    const { server } = this.#listener as PortListener;
+    const listener = must(this.#listener, 'a listener');
     const reusePort = this.#options.sharesPort !== undefined;
-    this.#port = await openPort(server, { host: this.host, port: this.#requestedPort, reusePort });
+    this.#port = await openPort(listener.server, { host: this.host, port: this.#requestedPort, reusePort });
     if (this.#env.variables.HOLDFAST_ALSO_LOOPBACK === 'true') {
-      await openPort(must(this.#listener, 'a listener').secondServer(), {
-        host: '127.0.0.1',
-        port: this.#port,
-        reusePort,
-      });
+      await openPort(listener.secondServer(), { host: '127.0.0.1', port: this.#port, reusePort });
     }
     // A failed accept (too many open files) concerns one connection; the service goes on.
-    server.on('error', (error) => this.log.error({ status: 'error', error }));
+    listener.server.on('error', (error) => this.log.error({ status: 'error', error }));
   }
 
   /** Starting failed: nothing may stay open. */
