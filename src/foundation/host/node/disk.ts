@@ -4,8 +4,7 @@ import type { Clock } from '../clock.ts';
 import type { Disk, DiskFile, DiskLock, Done, OpenOptions } from '../disk.ts';
 import type { Faults } from '../faults.ts';
 import { diskFailure } from './failure.ts';
-import type { Gate, Need } from './file.ts';
-import { NodeDiskFile } from './file.ts';
+import { type Gate, type Need, NodeDiskFile } from './file.ts';
 import { takeLock } from './lock.ts';
 
 /**
@@ -19,17 +18,12 @@ export class NodeDisk implements Disk {
   readonly #gate: Gate;
 
   constructor(clock: Clock, faults: Faults) {
-    this.#gate = (need, start, refuse) => {
+    this.#gate = (need, done, start) => {
       const disturbance = faults.disk();
-      if (disturbance === undefined) {
-        start();
-      } else {
-        const full = need === 'room' && disturbance.full;
-        const go = full
-          ? () => refuse({ kind: 'full', message: 'The disk is full (injected fault).' })
-          : start;
-        clock.setTimer(disturbance.delayMs, go);
-      }
+      if (disturbance === undefined) return start();
+      const refuse = (): void =>
+        done({ ok: false, failure: { kind: 'full', message: 'The disk is full (injected fault).' } });
+      clock.setTimer(disturbance.delayMs, need === 'room' && disturbance.full ? refuse : start);
     };
   }
 
@@ -86,11 +80,7 @@ export class NodeDisk implements Disk {
   }
 
   lock(path: string, done: Done<DiskLock>): void {
-    this.#gate(
-      'nothing',
-      () => takeLock(path, done),
-      (failure) => done({ ok: false, failure }),
-    );
+    this.#gate('nothing', done, () => takeLock(path, done));
   }
 
   #act<T>(need: Need, done: Done<T>, start: (settle: Settle<T>) => void): void {
@@ -98,11 +88,7 @@ export class NodeDisk implements Disk {
       if (error === null || error === undefined) done({ ok: true, value: value as T });
       else done({ ok: false, failure: diskFailure(error) });
     };
-    this.#gate(
-      need,
-      () => start(settle),
-      (failure) => done({ ok: false, failure }),
-    );
+    this.#gate(need, done, () => start(settle));
   }
 }
 

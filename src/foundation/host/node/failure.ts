@@ -38,16 +38,11 @@ const diskKinds: Readonly<Record<string, DiskFailure['kind']>> = {
 
 /** Converts a socket error. `otherwise` is the kind for an error code that has no kind of its own. */
 export function networkFailure(error: Error, otherwise: NetworkFailure['kind']): NetworkFailure {
-  const code = codeOf(error);
-  return {
-    kind: (code === undefined ? undefined : networkKinds[code]) ?? otherwise,
-    message: textOf(error),
-  };
+  return { kind: networkKinds[codeOf(error) ?? ''] ?? otherwise, message: textOf(error) };
 }
 
 export function diskFailure(error: Error): DiskFailure {
-  const code = codeOf(error);
-  return { kind: (code === undefined ? undefined : diskKinds[code]) ?? 'io', message: textOf(error) };
+  return { kind: diskKinds[codeOf(error) ?? ''] ?? 'io', message: textOf(error) };
 }
 
 function codeOf(error: Error): string | undefined {

@@ -7,7 +7,7 @@ import { diskFailure } from './failure.ts';
 export type Need = 'room' | 'nothing';
 
 /** Starts an operation, delays it or fails it at once, according to the injected faults. */
-export type Gate = (need: Need, start: () => void, refuse: (failure: DiskFailure) => void) => void;
+export type Gate = <T>(need: Need, done: Done<T>, start: () => void) => void;
 
 /** Some platforms silently truncate larger transfers in one system call. */
 const transferBytesMax = 1024 * 1024 * 1024;
@@ -105,7 +105,7 @@ export class NodeDiskFile implements DiskFile {
     if (this.#inFlight === 0) this.#closing();
   }
 
-  #act<T>(need: 'room' | 'nothing', done: Done<T>, start: (settle: Done<T>) => void): void {
+  #act<T>(need: Need, done: Done<T>, start: (settle: Done<T>) => void): void {
     if (this.#closed) {
       refuseClosed(done);
       return;
@@ -116,11 +116,7 @@ export class NodeDiskFile implements DiskFile {
       if (this.#inFlight === 0) this.#closing?.();
       done(outcome);
     };
-    this.#gate(
-      need,
-      () => start(settle),
-      (failure) => settle({ ok: false, failure }),
-    );
+    this.#gate(need, settle, () => start(settle));
   }
 }
 

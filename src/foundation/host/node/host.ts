@@ -1,9 +1,5 @@
-import type { Clock } from '../clock.ts';
-import type { Disk } from '../disk.ts';
 import { Faults } from '../faults.ts';
 import type { Host } from '../host.ts';
-import type { Network } from '../network.ts';
-import type { Random } from '../random.ts';
 import { NodeClock } from './clock.ts';
 import { NodeDisk } from './disk.ts';
 import { NodeNetwork } from './network.ts';
@@ -17,10 +13,10 @@ export interface NodeHostOptions {
 /** Returns the real host, for composition roots: this machine's clock, randomness, network and disk. */
 export function nodeHost(options: NodeHostOptions): Host {
   const faults = new Faults({ allowed: options.faultsAllowed });
-  const clock: Clock = new NodeClock(faults);
-  const random: Random = new NodeRandom();
-  const network: Network = new NodeNetwork(clock, faults);
-  const disk: Disk = new NodeDisk(clock, faults);
+  const clock = new NodeClock(faults);
+  const random = new NodeRandom();
+  const network = new NodeNetwork(clock, faults);
+  const disk = new NodeDisk(clock, faults);
   return { clock, random, network, disk, faults };
 }
 

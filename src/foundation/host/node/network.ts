@@ -43,7 +43,7 @@ export class NodeNetwork implements Network {
     });
     server.on('listening', () => {
       settled = true;
-      ready({ ok: true, listener: new NodeListener(server) });
+      ready({ ok: true, listener: listenerOf(server) });
     });
     const cluster = clusterTls();
     const acceptor = cluster && new TlsAcceptor(cluster);
@@ -95,20 +95,15 @@ export class NodeNetwork implements Network {
   };
 }
 
-class NodeListener implements Listener {
-  readonly address: Address;
-  readonly #server: Server;
-
-  constructor(server: Server) {
-    this.#server = server;
-    const bound = server.address();
-    if (bound === null || typeof bound === 'string') throw new Error('A TCP server has an address.');
-    this.address = { host: bound.address, port: bound.port };
-  }
-
-  close(done?: () => void): void {
-    this.#server.close();
-    // The server's own callback waits for open connections, but the port is free once the handle closes.
-    if (done !== undefined) setImmediate(done);
-  }
+function listenerOf(server: Server): Listener {
+  const bound = server.address();
+  if (bound === null || typeof bound === 'string') throw new Error('A TCP server has an address.');
+  return {
+    address: { host: bound.address, port: bound.port },
+    close(done) {
+      server.close();
+      // The server's own callback waits for open connections, but the port is free once the handle closes.
+      if (done !== undefined) setImmediate(done);
+    },
+  };
 }
