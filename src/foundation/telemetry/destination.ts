@@ -67,7 +67,7 @@ export class FileDestination implements LogDestination {
   #reported = 0;
   #isReporting = false;
   #gone = false;
-  #flushed: (() => void)[] = [];
+  readonly #flushed: (() => void)[] = [];
 
   constructor(fd: number) {
     this.#fd = fd;
@@ -171,9 +171,7 @@ export class FileDestination implements LogDestination {
 
   #settleFlushes(): void {
     open.delete(this);
-    const flushed = this.#flushed;
-    this.#flushed = [];
-    for (const done of flushed) done();
+    for (const done of this.#flushed.splice(0)) done();
   }
 }
 

@@ -1,7 +1,5 @@
-import type { LogDestination } from './destination.ts';
-import type { LogFields, LogLevel } from './fields.ts';
 import type { Attributes } from './metrics/metric.ts';
-import { type LoggedTrace, plainFields } from './record.ts';
+import { type Lines, type LinesOptions, plainFields } from './record.ts';
 import { textOf } from './text.ts';
 
 /** The Elastic Common Schema that lines follow (https://www.elastic.co/guide/en/ecs/current). */
@@ -14,32 +12,21 @@ export interface LoggedService {
   readonly version?: string | undefined;
 }
 
-export interface EcsLinesOptions {
-  readonly destination: LogDestination;
-  readonly wallMs: () => number;
-  readonly trace: () => LoggedTrace | undefined;
-  readonly about: LoggedService | undefined;
-}
-
 /**
  * Lines that Filebeat passes on as they are:
  * `{"@timestamp":"2026-02-03T19:19:40.123Z","log.level":"info","message":"calling endpoint=/echo",...}`.
  * Fields of a line are its `labels`.
  */
-export class EcsLines {
-  readonly #options: EcsLinesOptions;
-  readonly #bound: Attributes;
-
-  constructor(options: EcsLinesOptions, bound: Attributes = {}) {
-    this.#options = options;
-    this.#bound = bound;
-  }
-
-  write(level: Exclude<LogLevel, 'silent'>, phrase: string, fields: LogFields): string {
-    const { destination, wallMs, trace, about } = this.#options;
+export function ecsLines(
+  options: LinesOptions,
+  about: LoggedService | undefined,
+  bound: Attributes = {},
+): Lines {
+  const { destination, wallMs, trace } = options;
+  const write: Lines['write'] = (level, phrase, fields) => {
     const place = trace();
     const text = textOf(phrase, fields);
-    const { error, stack, ...others } = plainFields(fields, this.#bound);
+    const { error, stack, ...others } = plainFields(fields, bound);
     const line = {
       '@timestamp': new Date(wallMs()).toISOString(),
       'log.level': level,
@@ -59,9 +46,6 @@ export class EcsLines {
     };
     destination.write(`${JSON.stringify(line)}\n`);
     return text;
-  }
-
-  child(fields: LogFields): EcsLines {
-    return new EcsLines(this.#options, plainFields(fields, this.#bound));
-  }
+  };
+  return { write, child: (fields) => ecsLines(options, about, plainFields(fields, bound)) };
 }

@@ -1,9 +1,9 @@
 import { FileDestination, type LogDestination, standardOutput, writeTo } from './destination.ts';
-import { EcsLines, type LoggedService } from './ecs.ts';
+import { ecsLines, type LoggedService } from './ecs.ts';
 import { type LogFields, type LogLevel, shownFields, withStack } from './fields.ts';
-import { JsonLines, type JsonLinesOptions } from './json.ts';
+import { jsonLines } from './json.ts';
 import type { Attributes } from './metrics/metric.ts';
-import { type LoggedTrace, type LogRecord, plainFields } from './record.ts';
+import { type Lines, type LinesOptions, type LoggedTrace, type LogRecord, plainFields } from './record.ts';
 import { textFields, textLine, textOf } from './text.ts';
 
 /** ecs: JSON by the Elastic Common Schema. */
@@ -68,10 +68,10 @@ export function createLogger(options: LoggerOptions): Logger {
   return log;
 }
 
-function linesOf({ format, about }: LoggerOptions, to: JsonLinesOptions): Lines {
-  if (format === 'json') return JsonLines.create(to);
-  if (format === 'ecs') return new EcsLines({ ...to, about });
-  return new TextLines(to.destination, to.wallMs, '');
+function linesOf({ format, about }: LoggerOptions, to: LinesOptions): Lines {
+  if (format === 'json') return jsonLines(to);
+  if (format === 'ecs') return ecsLines(to, about);
+  return textLines(to);
 }
 
 const nothing = (): undefined => undefined;
@@ -91,33 +91,15 @@ const isBug = (error: unknown): boolean =>
 
 const noFields: LogFields = {};
 
-/** A line format. It receives fields that are already redacted and bounded. */
-interface Lines {
-  /** Writes a line. Returns its text form (see `textOf`) if the format has built one. */
-  write(level: Exclude<LogLevel, 'silent'>, phrase: string, fields: LogFields): string | undefined;
-  child(fields: LogFields): Lines;
-}
-
-class TextLines implements Lines {
-  readonly #destination: LogDestination;
-  readonly #wallMs: () => number;
-  readonly #bound: string;
-
-  constructor(destination: LogDestination, wallMs: () => number, bound: string) {
-    this.#destination = destination;
-    this.#wallMs = wallMs;
-    this.#bound = bound;
-  }
-
-  write(level: LogLevel, phrase: string, fields: LogFields): string {
-    const text = textOf(phrase, fields);
-    this.#destination.write(textLine(this.#wallMs(), level, this.#bound, text));
-    return text;
-  }
-
-  child(fields: LogFields): Lines {
-    return new TextLines(this.#destination, this.#wallMs, this.#bound + textFields(fields));
-  }
+function textLines(options: LinesOptions, bound = ''): Lines {
+  return {
+    write(level, phrase, fields) {
+      const text = textOf(phrase, fields);
+      options.destination.write(textLine(options.wallMs(), level, bound, text));
+      return text;
+    },
+    child: (fields) => textLines(options, bound + textFields(fields)),
+  };
 }
 
 /** Receives copies of all lines with their context. A logger and its children share one object. */

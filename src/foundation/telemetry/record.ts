@@ -1,3 +1,4 @@
+import type { LogDestination } from './destination.ts';
 import type { LogFields, LogLevel } from './fields.ts';
 import type { Attributes } from './metrics/metric.ts';
 
@@ -7,6 +8,19 @@ export interface LoggedTrace {
   readonly traceId: string;
   /** The id of the request's span. */
   readonly spanId: string;
+}
+
+/** A line format. It receives fields that are already redacted and bounded. */
+export interface Lines {
+  /** Writes a line. Returns its text form (see `textOf`) if the format has built one. */
+  write(level: Exclude<LogLevel, 'silent'>, phrase: string, fields: LogFields): string | undefined;
+  child(fields: LogFields): Lines;
+}
+
+export interface LinesOptions {
+  readonly destination: LogDestination;
+  readonly wallMs: () => number;
+  readonly trace: () => LoggedTrace | undefined;
 }
 
 /** @internal A structured log record, for exporters. */

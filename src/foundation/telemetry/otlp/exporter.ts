@@ -138,7 +138,7 @@ export class Exporter {
       channel = { target, endpoint: new wire.Endpoint(target), failures: 0, quietUntilMs: 0 };
       this.#channels.set(signal, channel);
     }
-    const pieces = wire.requestPieces(`v1/${signal}`, batch?.resource ?? resource(), make(wire));
+    const pieces = wire.requestPieces(signal, batch?.resource ?? resource(), make(wire));
     const posted = await channel.endpoint.post(pieces, batch?.key);
     this.#report(signal, channel, posted);
     return posted;
