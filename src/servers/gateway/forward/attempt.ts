@@ -33,7 +33,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
 
   constructor(forwarding: Forwarding, target: Target) {
     this.#forwarding = forwarding;
-    this.method = forwarding.method;
+    this.method = forwarding.request.method;
     this.target = target;
     this.#number = target.attempt;
   }
@@ -53,7 +53,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
   /** Aborts the attempt, so that later events are ignored. */
   abort(): void {
     const { isGone } = this.#forwarding;
-    if (!this.#isSettled && !isGone) this.#forwarding.timedOut(this);
+    if (!this.#isSettled && !isGone) this.#forwarding.attemptFailed(this, 'it did not respond in time');
     this.#isSettled = true;
     this.#dropConnection();
   }
@@ -72,7 +72,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     const misdirected = misdirection(this.target.instance, status, hasAddressee);
     if (misdirected !== undefined) {
       this.#dropConnection();
-      this.#forwarding.attemptFailed(this, misdirected.error);
+      this.#forwarding.attemptFailed(this, misdirected.error.message);
       this.#settle(misdirected);
       return false;
     }
@@ -144,7 +144,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
       return;
     }
     const error = attemptFailure(cause, this.target.instance, this.#hasLeft);
-    this.#forwarding.attemptFailed(this, error);
+    this.#forwarding.attemptFailed(this, error.message);
     this.#settle({ type: 'failed', error });
   }
 

@@ -1,3 +1,4 @@
+import { ignore } from '../../../foundation/std/index.ts';
 import {
   ChunkReader,
   chunked,
@@ -45,5 +46,3 @@ export class BodyEnd {
     return this.#left === 0 ? end : incomplete;
   }
 }
-
-function ignore(): void {}

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { ignore } from '../../../foundation/std/index.ts';
 import {
   limits as http1Limits,
   incomplete,
@@ -59,12 +60,9 @@ export class ClientConnection {
     socket.on('data', this.#onData);
     socket.on('drain', this.#onDrain);
     socket.on('end', this.#onEnd);
+    // `close` follows an error.
     socket.on('error', ignore);
     socket.on('close', this.#onClose);
-  }
-
-  get isHttp10(): boolean {
-    return this.reader.isHttp10;
   }
 
   /** Whether the body of the current request has been fully received. */
@@ -312,6 +310,3 @@ export class ClientConnection {
 export function bodyTooLarge(bytesMax: number): Problem {
   return { status: 413, message: `The body is too large: it may have ${bytesMax} bytes.` };
 }
-
-// `close` follows.
-function ignore(): void {}

@@ -22,8 +22,6 @@ import { Tunnel } from './tunnel.ts';
 /** The request as it is sent to any instance. */
 export interface ForwardedRequest extends Translation {
   readonly method: string;
-  /** Path and query for the service. */
-  readonly path: string;
   /** The forwarded header lines, with their line ends. */
   readonly lines: string;
   /** The length of the body in bytes, or `chunked`. */
@@ -101,10 +99,6 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     this.#observer = observer;
     const { bodyLength, isIdempotent } = request;
     this.isRepeatable = isIdempotent && bodyLength >= 0 && bodyLength <= limits.repeatedBodyBytesMax;
-  }
-
-  get method(): string {
-    return this.request.method;
   }
 
   override get operation(): string {
@@ -257,18 +251,13 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   respondedBadly(attempt: ForwardedAttempt, status: number): void {
     this.#dropHeld();
     this.#held = attempt;
-    this.#stopSending(attempt);
-    this.#observer.attemptFailed(attempt, `it responded with status ${status}`);
+    this.attemptFailed(attempt, `it responded with status ${status}`);
   }
 
-  attemptFailed(attempt: ForwardedAttempt, error: HoldfastError): void {
-    this.#stopSending(attempt);
-    this.#observer.attemptFailed(attempt, error.message);
-  }
-
-  timedOut(attempt: ForwardedAttempt): void {
-    this.#stopSending(attempt);
-    this.#observer.attemptFailed(attempt, 'it did not respond in time');
+  attemptFailed(attempt: ForwardedAttempt, why: string): void {
+    // An earlier attempt may end while the body goes to a later one.
+    if (attempt.target === this.#target) this.#sending = undefined;
+    this.#observer.attemptFailed(attempt, why);
   }
 
   /** Sends a held response, as far as it has arrived. */
@@ -301,11 +290,6 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     if (this.#bodyBytes <= limits.repeatedBodyBytesMax) return;
     this.#body = [];
     this.#hasLostBody = true;
-  }
-
-  /** An earlier attempt may end while the body goes to a later one. */
-  #stopSending({ target }: ForwardedAttempt): void {
-    if (target === this.#target) this.#sending = undefined;
   }
 
   #dropHeld(): void {

@@ -28,7 +28,7 @@ export class ResponseWriter {
     ownLines: string,
     translate: (lines: string) => string,
   ): string {
-    const { isHttp10 } = this.#client;
+    const { isHttp10 } = this.#client.reader;
     const isUnchunked = bodyLength === chunked && isHttp10;
     this.#addsChunking = bodyLength === untilClose && !isHttp10;
     this.#unchunking = isUnchunked ? new ChunkReader(fieldNames, http1Limits) : undefined;
@@ -73,7 +73,7 @@ export class ResponseWriter {
 
   /** Forwards an interim response (1xx), which HTTP/1.0 does not support (RFC 9110, 15.2). */
   interim({ head }: ResponseReader): void {
-    if (this.#client.isHttp10) return;
+    if (this.#client.reader.isHttp10) return;
     const line = head.text.slice(0, head.lineLength + 2);
     this.#client.socket.write(`${line}${head.linesWithout(droppedWithFraming)}\r\n`, 'latin1');
   }
