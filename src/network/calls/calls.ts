@@ -19,7 +19,7 @@ import type { CallTerms } from './core/terms.ts';
 import { DeclaredRoutes } from './declared-routes.ts';
 import type { Instance } from './discovery.ts';
 import type { Exchange, Target } from './driver/exchange.ts';
-import { type CallOptions, type Upstream, UpstreamDriver } from './driver/upstream.ts';
+import { type CallOptions, UpstreamDriver } from './driver/upstream.ts';
 import { fetchShaped } from './fetch.ts';
 import type { GrpcConnections } from './grpc/connections.ts';
 import { LazyGrpc } from './grpc/lazy.ts';
@@ -147,7 +147,7 @@ class ProcessCalls implements Calls, Caller {
     idempotent: boolean,
   ): CallTerms {
     checkPreferences(preferences);
-    const policy = this.#policyOf(service);
+    const policy = this.#policies.get(service);
     return {
       idempotent: preferences.idempotent ?? idempotent,
       isWithinRetry: context !== undefined && context.inheritedAttempt > 1,
@@ -164,23 +164,19 @@ class ProcessCalls implements Calls, Caller {
       );
       return;
     }
-    this.#upstream(service).start(exchange, options);
+    this.upstream(service).start(exchange, options);
   }
 
   prepare(service: string): void {
     loadPool();
-    if (!this.#closed) this.#upstream(service);
-  }
-
-  upstream(service: string): Upstream {
-    return this.#upstream(service);
+    if (!this.#closed) this.upstream(service);
   }
 
   grpcConnections(): Promise<GrpcConnections> {
     return this.#grpc.connections();
   }
 
-  #upstream(service: string): UpstreamDriver {
+  upstream(service: string): UpstreamDriver {
     const known = this.#upstreams.get(service);
     if (known !== undefined) return known;
     if (this.#upstreams.size >= limits.upstreamsMax) {
@@ -188,7 +184,7 @@ class ProcessCalls implements Calls, Caller {
       throw new HoldfastError('resource_exhausted', text, { retryable: false });
     }
     const { host, discovery, zone, observe, detail } = this.#options;
-    const policy = this.#policyOf(service);
+    const policy = this.#policies.get(service);
     const onInstances = (instances: readonly Instance[]): void => this.#retain(service, instances);
     // A watch serves many requests, so it must not inherit the context of the first.
     const made = this.#outside(
@@ -198,16 +194,12 @@ class ProcessCalls implements Calls, Caller {
     return made;
   }
 
-  #policyOf(service: string): UpstreamPolicy | undefined {
-    return this.#policies.get(service);
-  }
-
   isIdempotent(service: string, method: string, path: string): boolean {
     return idempotentMethods.has(method) || this.#declared.get(service)?.has(method, path) === true;
   }
 
   mayRepeat(service: string, { idempotent, isWithinRetry }: CallTerms): boolean {
-    return idempotent && isWithinRetry !== true && this.#policyOf(service)?.attemptsMax !== 1;
+    return idempotent && isWithinRetry !== true && this.#policies.get(service)?.attemptsMax !== 1;
   }
 
   /** Closes the connections to instances that are no longer listed. */

@@ -48,7 +48,8 @@ export class UnaryExchange extends Exchange<UnaryAttempt> {
     const { path, frame } = this.#request;
     const attempt = new UnaryAttempt(target);
     const headers = this.#request.headers(target);
-    attempt.begin(this.#connections.to(target.instance).call(path, headers, attempt), frame);
+    attempt.call = this.#connections.to(target.instance).call(path, headers, attempt);
+    attempt.call.end(frame);
     return attempt;
   }
 
@@ -65,21 +66,16 @@ export class UnaryExchange extends Exchange<UnaryAttempt> {
 class UnaryAttempt implements Sending, CallSink {
   answer: UnaryResult | undefined;
   error: HoldfastError | undefined;
+  call: ClientCall | undefined;
   readonly #target: Target;
-  #call: ClientCall | undefined;
   #message: Buffer | undefined;
 
   constructor(target: Target) {
     this.#target = target;
   }
 
-  begin(call: ClientCall, frame: Buffer): void {
-    this.#call = call;
-    call.end(frame);
-  }
-
   abort(): void {
-    this.#call?.cancel();
+    this.call?.cancel();
   }
 
   message(bytes: Buffer): void {

@@ -5,7 +5,7 @@ import { HttpAttempt, type OutgoingMessage } from './attempt.ts';
 import { responseTooLarge } from './content-coding.ts';
 import type { Pools } from './pools.ts';
 import { CallResponse, type ResponseHeaders } from './response.ts';
-import { readRetryAfterMs, verdictOfStatus } from './verdict.ts';
+import { outcomeOfResponse } from './verdict.ts';
 
 export interface OutgoingRequest {
   readonly method: Dispatcher.HttpMethod;
@@ -115,9 +115,6 @@ export class WholeAttempt extends HttpAttempt {
   }
 
   override onResponseEnd(): void {
-    const { status, headers } = this;
-    const verdict = verdictOfStatus(status);
-    const retryAfterMs = verdict === 'overloaded' ? readRetryAfterMs(headers) : undefined;
-    this.settle({ type: 'answered', verdict, status, retryAfterMs });
+    this.settle(outcomeOfResponse(this.status, this.headers));
   }
 }

@@ -8,7 +8,7 @@ import type { Pools } from './pools.ts';
 import type { BodySource, RawHeaders, Relay, ResponseHead } from './relay.ts';
 import type { RequestBody } from './request-body.ts';
 import type { ResponseHeaders } from './response.ts';
-import { readRetryAfterMs, verdictOfStatus } from './verdict.ts';
+import { outcomeOfResponse, verdictOfStatus } from './verdict.ts';
 
 export interface StreamedRequest {
   readonly service: string;
@@ -27,8 +27,8 @@ export interface StreamedRequest {
  */
 export class StreamedExchange extends Exchange<StreamedAttempt> {
   readonly #pools: Pools;
-  readonly #clock: Clock;
-  readonly #request: StreamedRequest;
+  readonly clock: Clock;
+  readonly request: StreamedRequest;
   readonly #relay: Relay;
   #held: StreamedAttempt | undefined;
   /** The attempt whose response is streamed to the caller. */
@@ -38,21 +38,21 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
   constructor(pools: Pools, clock: Clock, request: StreamedRequest, relay: Relay) {
     super();
     this.#pools = pools;
-    this.#clock = clock;
-    this.#request = request;
+    this.clock = clock;
+    this.request = request;
     this.#relay = relay;
   }
 
   override get operation(): string {
-    return this.#request.method;
+    return this.request.method;
   }
 
   override get path(): string {
-    return this.#request.path;
+    return this.request.path;
   }
 
   override send(target: Target): StreamedAttempt {
-    const message = this.#request.message(target);
+    const message = this.request.message(target);
     const attempt = new StreamedAttempt(this, this.#pools, target, message);
     attempt.begin();
     return attempt;
@@ -69,8 +69,8 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
       return;
     }
     // The core ended the call at the headers. The body of a failure response gets the remaining time.
-    const { deadlineMs, service } = this.#request;
-    this.#deadline = this.#clock.setTimer(Math.max(0, deadlineMs - this.#clock.nowMs()), () => {
+    const { deadlineMs, service } = this.request;
+    this.#deadline = this.clock.setTimer(Math.max(0, deadlineMs - this.clock.nowMs()), () => {
       const text = `${service} did not end its response in time.`;
       this.#relay.fail(new HoldfastError('deadline_exceeded', text));
     });
@@ -91,11 +91,6 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
     if (this.#passing?.hasEnded === false) this.#passing.abort();
   }
 
-  /** The host's monotonic time, for use by the attempts. */
-  get nowMs(): number {
-    return this.#clock.nowMs();
-  }
-
   /** Called by an attempt when a successful response begins. */
   pass(attempt: StreamedAttempt): Relay {
     this.#passing = attempt;
@@ -106,11 +101,6 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
   hold(attempt: StreamedAttempt): void {
     this.#held?.discard();
     this.#held = attempt;
-  }
-
-  /** Returns the request body's error, if that caused the attempt to fail. */
-  bodyFailure(cause: Error): HoldfastError | undefined {
-    return this.#request.body.failureFrom(cause);
   }
 }
 
@@ -135,7 +125,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
   /** No data has arrived for a while although the reader is waiting for it. */
   get isStalled(): boolean {
     if (this.#relay === undefined || this.#relay.paused || this.hasEnded) return false;
-    return this.#exchange.nowMs - this.#heardAtMs >= limits.attemptTimeoutMinMs;
+    return this.#exchange.clock.nowMs() - this.#heardAtMs >= limits.attemptTimeoutMinMs;
   }
 
   override onResponseStart(
@@ -145,10 +135,9 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
     statusText?: string,
   ): void {
     if (status < 200 || this.isSettled || this.endsMisdirected(status, headers)) return;
-    this.#heardAtMs = this.#exchange.nowMs;
+    this.#heardAtMs = this.#exchange.clock.nowMs();
     this.#head = { status, headers, statusText, raw: controller.rawHeaders ?? null };
-    const verdict = verdictOfStatus(status);
-    if (verdict === 'ok') {
+    if (verdictOfStatus(status) === 'ok') {
       this.target.committed();
       this.#relay = this.#exchange.pass(this);
       this.#relay.head(this, this.#head);
@@ -156,13 +145,12 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
     }
     controller.pause();
     this.#exchange.hold(this);
-    const retryAfterMs = verdict === 'overloaded' ? readRetryAfterMs(headers) : undefined;
-    this.settle({ type: 'answered', verdict, status, retryAfterMs });
+    this.settle(outcomeOfResponse(status, headers));
   }
 
   override onResponseData(_: Dispatcher.DispatchController, chunk: Buffer): void {
     if (this.isAborted) return;
-    this.#heardAtMs = this.#exchange.nowMs;
+    this.#heardAtMs = this.#exchange.clock.nowMs();
     if (this.#relay === undefined) this.#chunks.push(chunk);
     else this.#relay.data(chunk);
   }
@@ -186,7 +174,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
   }
 
   protected override failureOf(cause: Error): HoldfastError {
-    return this.#exchange.bodyFailure(cause) ?? super.failureOf(cause);
+    return this.#exchange.request.body.failureFrom(cause) ?? super.failureOf(cause);
   }
 
   /** Delivers the held response to the caller. */
@@ -221,7 +209,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
   }
 
   resume(): void {
-    this.#heardAtMs = this.#exchange.nowMs;
+    this.#heardAtMs = this.#exchange.clock.nowMs();
     if (!this.hasEnded) this.controller?.resume();
   }
 }

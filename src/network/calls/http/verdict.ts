@@ -1,4 +1,4 @@
-import type { Verdict } from '../core/events.ts';
+import type { Outcome, Verdict } from '../core/events.ts';
 import type { ResponseHeaders } from './response.ts';
 
 /** Classifies an HTTP status by what it indicates about the instance. */
@@ -9,8 +9,14 @@ export function verdictOfStatus(status: number): Verdict {
   return status < 500 || status === 501 || status === 505 ? 'ok' : 'failed';
 }
 
+export function outcomeOfResponse(status: number, headers: ResponseHeaders): Outcome {
+  const verdict = verdictOfStatus(status);
+  const retryAfterMs = verdict === 'overloaded' ? readRetryAfterMs(headers) : undefined;
+  return { type: 'answered', verdict, status, retryAfterMs };
+}
+
 /** Returns Retry-After (RFC 9110, 10.2.3) in ms. A date is relative to the response's Date header. */
-export function readRetryAfterMs(headers: ResponseHeaders): number | undefined {
+function readRetryAfterMs(headers: ResponseHeaders): number | undefined {
   const value = headers['retry-after'];
   if (typeof value !== 'string') return undefined;
   if (/^\d{1,9}$/.test(value)) return Number(value) * 1_000;
