@@ -52,7 +52,7 @@ export class GrpcServer {
   readonly #options: GrpcServerOptions;
   readonly #held = new HeldBytes();
   #callsInFlight = 0;
-  #idle: (() => void)[] = [];
+  readonly #idle: (() => void)[] = [];
 
   constructor(options: GrpcServerOptions) {
     this.#options = options;
@@ -151,9 +151,7 @@ export class GrpcServer {
     if (!isExempt) this.#options.leave?.();
     this.#callsInFlight -= 1;
     if (this.#callsInFlight > 0) return;
-    const idle = this.#idle;
-    this.#idle = [];
-    for (const done of idle) done();
+    for (const done of this.#idle.splice(0)) done();
   }
 }
 
