@@ -5,7 +5,6 @@ import { Channel, type LinkHost } from './channel.ts';
 import { Handshake, type HandshakeOptions } from './core/handshake.ts';
 import { type Hello, nonceBytes } from './hello.ts';
 import type { LinkLimits } from './limits.ts';
-import { patientTimer } from './patient-timer.ts';
 import { PendingConnection, type PendingConnectionOwner } from './pending-connection.ts';
 import { versionMax, versionMin } from './wire.ts';
 
@@ -97,17 +96,9 @@ export class HandshakeTable {
     readonly channel: Channel;
   } {
     const { host, limits, owner, mac, seen, onInput, onEmpty } = this.#options;
-    const { connectMs, handshakeMs } = limits;
     const role = expected === undefined ? 'acceptor' : 'dialler';
     const handshake = new Handshake({ role, own: this.#hello(), expected, mac, seen });
-    const pending = new PendingConnection({
-      handshake,
-      owner,
-      expected,
-      setTimer: (delayMs, fire) => patientTimer(host.clock, limits, delayMs, fire),
-      connectMs,
-      handshakeMs,
-    });
+    const pending = new PendingConnection({ handshake, owner, expected, clock: host.clock, limits });
     const channel = new Channel({
       host,
       limits,

@@ -13,7 +13,7 @@ import { isSession } from './hello.ts';
 import { limits as defaults, type LinkLimits } from './limits.ts';
 import type { Link, LinkListener } from './link.ts';
 import { PeerLink } from './peer-link.ts';
-import type { PendingConnection, PendingConnectionOwner } from './pending-connection.ts';
+import type { PendingConnection } from './pending-connection.ts';
 import { isLasting } from './refusal.ts';
 
 export interface LinksOptions {
@@ -72,7 +72,12 @@ export class Links {
       hello: hello ?? (() => new Uint8Array(0)),
       mac: clusterKey === undefined ? undefined : (bytes) => hmacs(clusterKey, bytes),
       seen: (peer, incarnation) => seenOf(this.#links.get(peer)?.seen, incarnation),
-      owner: this.#owner(),
+      owner: {
+        judge: (peer, seen) => this.#judge(peer, seen),
+        settled: (pending, peer, number) => this.#settled(pending, peer, number),
+        refused: (pending, refusal, there) => this.#refused(pending, refusal, there),
+        failed: (pending) => this.#dialler(pending)?.dialFailed(pending, false),
+      },
       onInput: () => this.#heartbeatTimer.catchUp(),
       onEmpty: () => this.#gone(),
     });
@@ -153,17 +158,8 @@ export class Links {
     return link;
   }
 
-  #owner(): PendingConnectionOwner {
-    return {
-      judge: (pending, peer, seen) => this.#judge(pending, peer, seen),
-      settled: (pending, peer, number) => this.#settled(pending, peer, number),
-      refused: (pending, refusal, there) => this.#refused(pending, refusal, there),
-      failed: (pending) => this.#dialler(pending)?.dialFailed(pending, false),
-    };
-  }
-
   /** Adopts or refuses a connection for which this side is the arbiter. */
-  #judge(_pending: PendingConnection, peer: Introduction, seen: number): number | Refusal {
+  #judge(peer: Introduction, seen: number): number | Refusal {
     const link = this.#links.get(peer.address);
     if (!adopts(link?.present, { session: peer.session, seen })) {
       return { reason: 'duplicate', why: 'There is a link already.' };

@@ -28,7 +28,7 @@ export interface PeerLinkOptions {
   readonly listener: LinkListener;
   readonly observe: Observe<LinkEvent>;
   readonly heartbeatTimer: HeartbeatTimer;
-  readonly dial: (link: PeerLink) => PendingConnection;
+  readonly dial: () => PendingConnection;
   /** Called when the link is down and no longer wanted. */
   readonly onForgotten: (link: PeerLink) => void;
 }
@@ -123,7 +123,7 @@ export class PeerLink implements Link {
 
   /** Makes an authenticated connection the link. */
   stand(channel: Channel, peer: Introduction, number: number): void {
-    const { clock, limits, listener, heartbeatTimer } = this.#options;
+    const { clock, limits, listener, observe, heartbeatTimer } = this.#options;
     this.#session?.drop(replaced);
     this.#end(replaced);
     if (this.#closed) {
@@ -141,9 +141,8 @@ export class PeerLink implements Link {
       clock,
       limits,
       peer,
+      observe,
       onBroken: (reason) => this.#onSessionEnded(reason),
-      onSilent: () => this.#silent(),
-      onHeard: (silentMs) => this.#onReceived(silentMs),
     });
     channel.admit(session);
     const { streamWindowBytes: _, ...introduction } = peer;
@@ -202,7 +201,7 @@ export class PeerLink implements Link {
   #run(effect: DiallerEffect): void {
     switch (effect.type) {
       case 'dial':
-        this.#dial = this.#options.dial(this);
+        this.#dial = this.#options.dial();
         return;
       case 'abandon':
         this.#dial?.giveUp();
@@ -224,15 +223,5 @@ export class PeerLink implements Link {
     observe({ type: 'up', address, session, version, proved, number });
     if (!proved) observe({ type: 'unproved', address });
     listener.up(this, peer);
-  }
-
-  #silent(): void {
-    this.#options.observe({ type: 'silent', address: this.address });
-    this.#options.listener.silent?.(this);
-  }
-
-  #onReceived(silentMs: number): void {
-    this.#options.observe({ type: 'heard', address: this.address, silentMs });
-    this.#options.listener.heard?.(this, silentMs);
   }
 }

@@ -1,19 +1,21 @@
-import type { Timer } from '../../foundation/host/index.ts';
+import type { Clock, Timer } from '../../foundation/host/index.ts';
 import { unreachable } from '../../foundation/std/index.ts';
 import type { Channel, ChannelUser } from './channel.ts';
 import type { Handshake } from './core/handshake.ts';
 import type { HandshakeEffect, HandshakeEvent, Introduction, Refusal } from './core/handshake-events.ts';
+import type { LinkLimits } from './limits.ts';
 import type { DownReason } from './link.ts';
+import { patientTimer } from './patient-timer.ts';
 
 /** Receives the result of a handshake. */
 export interface PendingConnectionOwner {
   /** The verdict of the arbiter: the number of its adoption, or why it refuses. */
-  judge(pending: PendingConnection, peer: Introduction, seen: number): number | Refusal;
+  judge(peer: Introduction, seen: number): number | Refusal;
   /** Transfers the channel to the owner. */
   settled(pending: PendingConnection, peer: Introduction, number: number): void;
   refused(pending: PendingConnection, refusal: Refusal, there: boolean): void;
   /** The connection failed or broke before the handshake began. */
-  failed(pending: PendingConnection, reason: DownReason): void;
+  failed(pending: PendingConnection): void;
 }
 
 export interface PendingConnectionOptions {
@@ -21,9 +23,8 @@ export interface PendingConnectionOptions {
   readonly owner: PendingConnectionOwner;
   /** The dialled address, or undefined for an accepted connection. */
   readonly expected: string | undefined;
-  readonly setTimer: (delayMs: number, fire: () => void) => Timer;
-  readonly connectMs: number;
-  readonly handshakeMs: number;
+  readonly clock: Clock;
+  readonly limits: LinkLimits;
 }
 
 /**
@@ -31,47 +32,39 @@ export interface PendingConnectionOptions {
  * called, once, unless it is given up.
  */
 export class PendingConnection implements ChannelUser {
+  channel: Channel | undefined;
+  /** The peer's address, as dialled or as it claims. */
+  address: string | undefined;
   readonly #options: PendingConnectionOptions;
-  #channel: Channel | undefined;
   #timer: Timer | undefined;
-  #address: string | undefined;
   #isConnected = false;
   #over = false;
 
   constructor(options: PendingConnectionOptions) {
     this.#options = options;
-    this.#address = options.expected;
-  }
-
-  get channel(): Channel | undefined {
-    return this.#channel;
+    this.address = options.expected;
   }
 
   get dialled(): boolean {
     return this.#options.expected !== undefined;
   }
 
-  /** The peer's address, as dialled or as it claims. */
-  get address(): string | undefined {
-    return this.#address;
-  }
-
   start(channel: Channel): void {
-    const { connectMs, setTimer } = this.#options;
-    this.#channel = channel;
-    this.#timer = setTimer(connectMs, () => this.#tooSlow());
+    const { clock, limits } = this.#options;
+    this.channel = channel;
+    this.#timer = patientTimer(clock, limits, limits.connectMs, () => this.#tooSlow());
     if (!this.dialled) this.opened();
   }
 
   /** Aborts the handshake without any callback. */
   giveUp(): void {
     if (!this.#end()) return;
-    this.#channel?.destroy();
+    this.channel?.destroy();
   }
 
   /** Drops the connection at once, without sending anything, because too many handshakes are pending. */
   turnAway(): void {
-    this.#channel?.destroy();
+    this.channel?.destroy();
     if (!this.#end()) return;
     const why = 'Too many connections are in the middle of a handshake.';
     this.#options.owner.refused(this, { reason: 'busy', why }, false);
@@ -82,10 +75,10 @@ export class PendingConnection implements ChannelUser {
   }
 
   opened(): void {
-    const { handshakeMs, setTimer } = this.#options;
+    const { clock, limits } = this.#options;
     this.#isConnected = true;
     this.#timer?.cancel();
-    this.#timer = setTimer(handshakeMs, () => this.#tooSlow());
+    this.#timer = patientTimer(clock, limits, limits.handshakeMs, () => this.#tooSlow());
     this.#step({ type: 'start' });
   }
 
@@ -96,15 +89,15 @@ export class PendingConnection implements ChannelUser {
   broke(reason: DownReason): void {
     if (!this.#end()) return;
     const { owner } = this.#options;
-    if (reason.kind !== 'garbage') owner.failed(this, reason);
+    if (reason.kind !== 'garbage') owner.failed(this);
     else owner.refused(this, { reason: 'not-a-link', why: reason.message }, false);
   }
 
   #tooSlow(): void {
     if (this.#isConnected) this.refuse({ reason: 'timeout', why: 'The handshake was not over in time.' });
     else {
-      this.#channel?.destroy();
-      this.broke({ kind: 'lost', message: 'The connection did not stand in time.' });
+      this.channel?.destroy();
+      if (this.#end()) this.#options.owner.failed(this);
     }
   }
 
@@ -117,15 +110,15 @@ export class PendingConnection implements ChannelUser {
     const { owner } = this.#options;
     switch (effect.type) {
       case 'send':
-        this.#channel?.out.frame(effect.frame, effect.kind, effect.id, effect.payload);
-        this.#channel?.touch();
+        this.channel?.out.frame(effect.frame, effect.kind, effect.id, effect.payload);
+        this.channel?.touch();
         return;
       case 'introduced':
-        this.#address = effect.address;
-        this.#channel?.identify(effect.address);
+        this.address = effect.address;
+        this.channel?.identify(effect.address);
         return;
       case 'candidate': {
-        const verdict = owner.judge(this, effect.peer, effect.seen);
+        const verdict = owner.judge(effect.peer, effect.seen);
         if (typeof verdict === 'number') this.#step({ type: 'adopt', number: verdict });
         else this.refuse(verdict);
         return;
@@ -135,7 +128,7 @@ export class PendingConnection implements ChannelUser {
         return;
       case 'refused':
         if (!this.#end()) return;
-        this.#channel?.finish();
+        this.channel?.finish();
         owner.refused(this, effect.refusal, effect.there);
         return;
       default:

@@ -1,9 +1,10 @@
 import type { Clock, Timer } from '../../foundation/host/index.ts';
-import { assert } from '../../foundation/std/index.ts';
+import { assert, type Observe } from '../../foundation/std/index.ts';
 import type { Channel, ChannelUser } from './channel.ts';
 import type { Introduction } from './core/handshake-events.ts';
 import { Liveness } from './core/liveness.ts';
 import { Requests } from './core/requests.ts';
+import type { LinkEvent } from './events.ts';
 import type { LinkLimits } from './limits.ts';
 import type { DownReason, Link, LinkListener, LinkStream, RequestOutcome, StreamHandlers } from './link.ts';
 import { patientTimer } from './patient-timer.ts';
@@ -26,10 +27,9 @@ export interface SessionOptions {
   readonly clock: Clock;
   readonly limits: LinkLimits;
   readonly peer: Introduction;
+  readonly observe: Observe<LinkEvent>;
   /** Called when the session breaks. `settle` follows. */
   readonly onBroken: (reason: DownReason) => void;
-  readonly onSilent: () => void;
-  readonly onHeard: (silentMs: number) => void;
 }
 
 /**
@@ -38,8 +38,8 @@ export interface SessionOptions {
  */
 export class Session implements ChannelUser {
   readonly liveness: Liveness;
+  readonly channel: Channel;
   readonly #options: SessionOptions;
-  readonly #channel: Channel;
   readonly #requests: Requests<Waiting>;
   readonly #streams: Streams;
   #served = 0;
@@ -54,27 +54,14 @@ export class Session implements ChannelUser {
   constructor(options: SessionOptions) {
     const { link, listener, channel, clock, limits, peer } = options;
     this.#options = options;
-    this.#channel = channel;
+    this.channel = channel;
     this.liveness = new Liveness(limits, clock.nowMs());
     this.#requests = new Requests(limits.requestsMax);
-    this.#streams = new Streams({
-      link,
-      listener,
-      limits,
-      out: channel.out,
-      dialled: channel.dialled,
-      sendWindowBytes: peer.streamWindowBytes,
-      touch: () => channel.touch(),
-      setTimer: (fire) => clock.setTimer(0, fire),
-    });
-  }
-
-  get channel(): Channel {
-    return this.#channel;
+    this.#streams = new Streams({ link, listener, limits, channel, clock, peer });
   }
 
   get #hasRoom(): boolean {
-    return this.#channel.out.bytes < this.#options.limits.queueBytesMax;
+    return this.channel.out.bytes < this.#options.limits.queueBytesMax;
   }
 
   send(kind: number, payload: Uint8Array, traceparent?: string): boolean {
@@ -100,8 +87,8 @@ export class Session implements ChannelUser {
     const id = this.#requests.nextId();
     const timer = timeoutMs === Number.POSITIVE_INFINITY ? undefined : this.#timeOut(id, timeoutMs);
     this.#put(frameType.request, kind, id, payload);
-    this.#requests.add(id, { done: { done, timer }, position: this.#channel.out.totalBytes });
-    this.#channel.countFrame();
+    this.#requests.add(id, { done: { done, timer }, position: this.channel.out.totalBytes });
+    this.channel.countFrame();
     return true;
   }
 
@@ -121,22 +108,22 @@ export class Session implements ChannelUser {
   close(): void {
     if (this.#over) return;
     this.#over = true;
-    const { out } = this.#channel;
+    const { out } = this.channel;
     out.frame(frameType.close);
     this.#leftBytes = out.totalBytes;
-    this.#channel.finish();
+    this.channel.finish();
   }
 
   /** Drops the session and discards the queued output. */
   drop(reason: DownReason): void {
     if (this.#over) return;
     this.#over = true;
-    const { out } = this.#channel;
+    const { out } = this.channel;
     this.#leftBytes = out.totalBytes - out.bytes;
     out.clear();
     // An orderly close gets an orderly end, not a reset.
-    if (reason.kind === 'closed') this.#channel.finish();
-    else this.#channel.destroy();
+    if (reason.kind === 'closed') this.channel.finish();
+    else this.channel.destroy();
   }
 
   /** Ends all requests and streams, once it is over and its link is down. */
@@ -151,20 +138,26 @@ export class Session implements ChannelUser {
   /** Runs the liveness check and sends a heartbeat if one is due. */
   beat(nowMs: number): void {
     // While reading is paused, the peer does not count as silent.
-    if (this.#channel.held) this.heard(nowMs);
+    if (this.channel.held) this.heard(nowMs);
     for (const pulse of this.liveness.beat(nowMs)) {
-      if (pulse === 'silent') this.#options.onSilent();
-      else if (pulse === 'heartbeat' && this.#channel.idle) this.#put(frameType.heartbeat, 0, 0);
+      if (pulse === 'silent') {
+        const { link, listener, observe } = this.#options;
+        observe({ type: 'silent', address: link.address });
+        listener.silent?.(link);
+      } else if (pulse === 'heartbeat' && this.channel.idle) this.#put(frameType.heartbeat, 0, 0);
       else if (pulse === 'dead') {
         const { deadMs } = this.#options.limits;
-        this.#break({ kind: 'dead', message: `Nothing was heard of the peer for ${deadMs} ms.` });
+        this.broke({ kind: 'dead', message: `Nothing was heard of the peer for ${deadMs} ms.` });
       }
     }
   }
 
   heard(nowMs: number): void {
     const silentMs = this.liveness.heard(nowMs);
-    if (silentMs !== undefined) this.#options.onHeard(silentMs);
+    if (silentMs === undefined) return;
+    const { link, listener, observe } = this.#options;
+    observe({ type: 'heard', address: link.address, silentMs });
+    listener.heard?.(link, silentMs);
   }
 
   sent(nowMs: number): void {
@@ -173,7 +166,7 @@ export class Session implements ChannelUser {
 
   fill(): boolean {
     const { link, listener, limits } = this.#options;
-    if (this.#owesDrained && this.#channel.out.bytes < limits.queueBytesMax / 2) {
+    if (this.#owesDrained && this.channel.out.bytes < limits.queueBytesMax / 2) {
       this.#owesDrained = false;
       listener.drained?.(link);
     }
@@ -183,7 +176,9 @@ export class Session implements ChannelUser {
   }
 
   broke(reason: DownReason): void {
-    this.#break(reason);
+    if (this.#over) return;
+    this.drop(reason);
+    this.#options.onBroken(reason);
   }
 
   frame(type: number, kind: number, id: number, payload: Uint8Array): void {
@@ -198,7 +193,7 @@ export class Session implements ChannelUser {
       this.#onResponse(id, { kind: 'refused', reason: decodeReason(payload) });
     } else if (type >= frameType.streamOpen && type <= frameType.credit) {
       const problem = this.#streams.frame(type, kind, id, payload);
-      if (problem !== undefined) this.#break({ kind: 'garbage', message: `The peer ${problem}.` });
+      if (problem !== undefined) this.broke({ kind: 'garbage', message: `The peer ${problem}.` });
     } else this.#control(type, payload);
   }
 
@@ -210,14 +205,14 @@ export class Session implements ChannelUser {
         this.#traceparent = Buffer.from(payload).toString('latin1');
         return;
       case frameType.close:
-        this.#break({ kind: 'closed', message: 'The peer has closed the link.' });
+        this.broke({ kind: 'closed', message: 'The peer has closed the link.' });
         return;
       case frameType.refuse:
         // This side adopted the connection after the peer had already abandoned it.
-        this.#break({ kind: 'lost', message: decodeReason(payload) });
+        this.broke({ kind: 'lost', message: decodeReason(payload) });
         return;
       default:
-        this.#break({
+        this.broke({
           kind: 'garbage',
           message: `The peer sent a frame of type ${type} after the handshake.`,
         });
@@ -240,7 +235,7 @@ export class Session implements ChannelUser {
   #countServed(requests: number, bytes: number): void {
     this.#served += requests;
     this.#servedBytes += bytes;
-    this.#channel.hold(this.#servedBytes > this.#options.limits.requestsServedBytesMax);
+    this.channel.hold(this.#servedBytes > this.#options.limits.requestsServedBytesMax);
   }
 
   #respond(id: number, requestBytes: number, response: Uint8Array | string): void {
@@ -248,7 +243,7 @@ export class Session implements ChannelUser {
     this.#countServed(-1, -requestBytes);
     if (typeof response === 'string') this.#reject(id, response);
     else this.#put(frameType.answer, 0, id, response);
-    this.#channel.countFrame();
+    this.channel.countFrame();
   }
 
   #reject(id: number, reason: string): void {
@@ -264,14 +259,8 @@ export class Session implements ChannelUser {
 
   #put(type: number, kind: number, id: number, payload = nothing): void {
     assertSendable(kind, payload, this.#options.limits);
-    this.#channel.out.frame(type, kind, id, payload);
-    this.#channel.touch();
-  }
-
-  #break(reason: DownReason): void {
-    if (this.#over) return;
-    this.drop(reason);
-    this.#options.onBroken(reason);
+    this.channel.out.frame(type, kind, id, payload);
+    this.channel.touch();
   }
 }
 

@@ -1,7 +1,9 @@
+import type { Clock } from '../../foundation/host/index.ts';
+import type { Channel } from './channel.ts';
 import { Flow } from './core/flow.ts';
+import type { Introduction } from './core/handshake-events.ts';
 import type { LinkLimits } from './limits.ts';
 import type { Link, LinkListener, LinkStream, StreamHandlers } from './link.ts';
-import type { Outbox } from './outbox.ts';
 import { decodeReason, encodeReason } from './reason.ts';
 import { OpenStream, type StreamOwner } from './stream.ts';
 import { frameType, headerBytes, readU32, writeU32 } from './wire.ts';
@@ -10,14 +12,10 @@ export interface StreamsOptions {
   readonly link: Link;
   readonly listener: LinkListener;
   readonly limits: LinkLimits;
-  readonly out: Outbox;
-  /** This side dialled: its streams have odd numbers. */
-  readonly dialled: boolean;
-  /** The credit with which the peer's reader begins. */
-  readonly sendWindowBytes: number;
-  /** Called when output was queued or `fill` has data. */
-  readonly touch: () => void;
-  readonly setTimer: (fire: () => void) => void;
+  /** If this side dialled it, its streams have odd numbers. */
+  readonly channel: Channel;
+  readonly clock: Clock;
+  readonly peer: Introduction;
 }
 
 /** Multiplexes the streams of one connection. Streams with data take turns, one frame each. */
@@ -36,7 +34,7 @@ export class Streams implements StreamOwner {
     this.#options = options;
     this.link = options.link;
     this.payloadBytesMax = options.limits.payloadBytesMax;
-    this.#lastId = options.dialled ? -1 : 0;
+    this.#lastId = options.channel.dialled ? -1 : 0;
   }
 
   open(kind: number, payload: Uint8Array, handlers: StreamHandlers): LinkStream | undefined {
@@ -44,8 +42,8 @@ export class Streams implements StreamOwner {
     this.#opened++;
     const stream = this.#add(this.#nextId());
     stream.handlers = handlers;
-    this.#options.out.frame(frameType.streamOpen, kind, stream.id, payload);
-    this.#options.touch();
+    this.#options.channel.out.frame(frameType.streamOpen, kind, stream.id, payload);
+    this.#options.channel.touch();
     return stream;
   }
 
@@ -93,19 +91,19 @@ export class Streams implements StreamOwner {
     if (stream.isReady || stream.isOver || !(stream.flow.sendable || stream.endsNow)) return;
     stream.isReady = true;
     this.#ready.push(stream);
-    this.#options.touch();
+    this.#options.channel.touch();
   }
 
   grant(id: number, byteCount: number): void {
     const payload = new Uint8Array(4);
     writeU32(payload, 0, byteCount);
-    this.#options.out.frame(frameType.credit, 0, id, payload);
-    this.#options.touch();
+    this.#options.channel.out.frame(frameType.credit, 0, id, payload);
+    this.#options.channel.touch();
   }
 
   reset(id: number, reason: string): void {
-    this.#options.out.frame(frameType.streamReset, 0, id, encodeReason(reason));
-    this.#options.touch();
+    this.#options.channel.out.frame(frameType.streamReset, 0, id, encodeReason(reason));
+    this.#options.channel.touch();
   }
 
   over(stream: OpenStream): void {
@@ -115,20 +113,20 @@ export class Streams implements StreamOwner {
   }
 
   closeLater(stream: OpenStream, reason: string): void {
-    if (this.#closing.length === 0) this.#options.setTimer(() => this.#closeAll());
+    if (this.#closing.length === 0) this.#options.clock.setTimer(0, () => this.#closeAll());
     this.#closing.push(() => stream.handlers?.closed(reason));
   }
 
   #send(stream: OpenStream): number {
-    const { limits, out } = this.#options;
+    const { limits, channel } = this.#options;
     let sentBytes = 0;
     if (stream.flow.sendable) {
       const bytes = stream.flow.take(limits.streamFrameBytesMax);
       sentBytes = bytes.length;
-      out.frame(frameType.streamData, 0, stream.id, bytes);
+      channel.out.frame(frameType.streamData, 0, stream.id, bytes);
     }
     if (stream.endsNow) {
-      out.frame(frameType.streamEnd, 0, stream.id);
+      channel.out.frame(frameType.streamEnd, 0, stream.id);
       stream.endSent();
     }
     this.ready(stream);
@@ -152,8 +150,8 @@ export class Streams implements StreamOwner {
   }
 
   #add(id: number): OpenStream {
-    const { sendWindowBytes, limits } = this.#options;
-    const stream = new OpenStream(this, id, new Flow(sendWindowBytes, limits.streamWindowBytes));
+    const { peer, limits } = this.#options;
+    const stream = new OpenStream(this, id, new Flow(peer.streamWindowBytes, limits.streamWindowBytes));
     this.#streams.set(id, stream);
     return stream;
   }
@@ -165,7 +163,7 @@ export class Streams implements StreamOwner {
   }
 
   #isOwn(id: number): boolean {
-    return (id % 2 === 1) === this.#options.dialled;
+    return (id % 2 === 1) === this.#options.channel.dialled;
   }
 
   #closeAll(): void {

@@ -37,7 +37,6 @@ export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
   #phase: 'new' | 'hello' | 'proof' | 'verdict' | 'adoption' | 'over' = 'new';
   #peerBytes: Uint8Array | undefined;
   #peer: Introduction | undefined;
-  #peerSeen = 0;
   #effects: HandshakeEffect[] = [];
 
   constructor(options: HandshakeOptions) {
@@ -90,8 +89,12 @@ export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
       this.#refuse('malformed', 'The peer sent a hello that makes no sense.');
       return;
     }
-    const version = this.#acceptable(hello);
-    if (version === undefined) return;
+    const version = Math.min(this.#options.own.versionMax, hello.versionMax);
+    const fault = this.#faultOf(hello, version);
+    if (fault !== undefined) {
+      this.#refuse(fault.reason, fault.why);
+      return;
+    }
     const { address, session, streamWindowBytes } = hello;
     const proved = this.#options.mac !== undefined;
     this.#peerBytes = payload;
@@ -103,24 +106,8 @@ export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
     this.#prove();
   }
 
-  /** Returns the protocol version to use with this peer, or undefined if the peer is refused. */
-  #acceptable(hello: Hello): number | undefined {
+  #faultOf(hello: Hello, version: number): Refusal | undefined {
     const { own, expected } = this.#options;
-    const version = Math.min(own.versionMax, hello.versionMax);
-    const fault = this.#faultOf(hello, expected);
-    if (fault !== undefined) {
-      this.#refuse(fault.reason, fault.why);
-    } else if (version < Math.max(own.versionMin, hello.versionMin)) {
-      const why =
-        `Versions ${hello.versionMin} to ${hello.versionMax} are spoken at ${hello.address}, ` +
-        `${own.versionMin} to ${own.versionMax} at ${own.address}: upgrade the older one.`;
-      this.#refuse('version', why);
-    } else return version;
-    return undefined;
-  }
-
-  #faultOf(hello: Hello, expected: string | undefined): Refusal | undefined {
-    const { own } = this.#options;
     if (hello.session === own.session) {
       return { reason: 'self', why: `The process at ${own.address} has reached itself.` };
     }
@@ -132,10 +119,18 @@ export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
       const why = `The process reached at ${expected} says that it is at ${hello.address}: dial it there.`;
       return { reason: 'wrong-address', why };
     }
-    if (hello.keyed === own.keyed) return undefined;
-    const [open, closed] = own.keyed ? [hello.address, own.address] : [own.address, hello.address];
-    const why = `${closed} has a cluster key and ${open} has none: start both with the same one.`;
-    return { reason: own.keyed ? 'key-missing' : 'key-unexpected', why };
+    if (hello.keyed !== own.keyed) {
+      const [open, closed] = own.keyed ? [hello.address, own.address] : [own.address, hello.address];
+      const why = `${closed} has a cluster key and ${open} has none: start both with the same one.`;
+      return { reason: own.keyed ? 'key-missing' : 'key-unexpected', why };
+    }
+    if (version < Math.max(own.versionMin, hello.versionMin)) {
+      const why =
+        `Versions ${hello.versionMin} to ${hello.versionMax} are spoken at ${hello.address}, ` +
+        `${own.versionMin} to ${own.versionMax} at ${own.address}: upgrade the older one.`;
+      return { reason: 'version', why };
+    }
+    return undefined;
   }
 
   #prove(): void {
@@ -165,11 +160,10 @@ export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
       this.#refuse('key-wrong', why);
       return;
     }
-    this.#peerSeen = seen;
     if (role === 'dialler') this.#prove();
     if (isArbiter(own.address, peer.address)) {
       this.#phase = 'verdict';
-      this.#effects.push({ type: 'candidate', peer, seen: this.#peerSeen });
+      this.#effects.push({ type: 'candidate', peer, seen });
     } else this.#phase = 'adoption';
   }
 
