@@ -1,4 +1,4 @@
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { HoldfastError, jsonOrUndefined } from '../../foundation/std/index.ts';
 import type { Instance } from '../calls/index.ts';
 import type { Position, WatchFrame } from './watch-frame.ts';
 
@@ -77,7 +77,8 @@ export function decodeFrame(block: {
   if (block.data === undefined) return position === undefined ? undefined : { type: 'alive', position };
   if (!['snapshot', 'change', 'settled'].includes(block.event)) return undefined;
   if (position === undefined) throw malformed(`its id is ${JSON.stringify(block.id)}`);
-  const data = parseJson(block.data);
+  const data = jsonOrUndefined(block.data);
+  if (data === undefined) throw malformed('its data is not valid JSON');
   if (block.event === 'settled') return { type: 'settled', position };
   const { read, number, text } = fieldsOf(data, '');
   const revision = number('revision');
@@ -131,14 +132,6 @@ function fieldsOf(data: unknown, path: string) {
     text: <Text extends string = string>(name: string, form = /./): Text =>
       read(name, (value) => typeof value === 'string' && form.test(value)),
   };
-}
-
-function parseJson(data: string): unknown {
-  try {
-    return JSON.parse(data);
-  } catch {
-    throw malformed('its data is not valid JSON');
-  }
 }
 
 const malformed = (why: string): HoldfastError =>

@@ -51,7 +51,7 @@ export function createRegistryClient(options: RegistryClientOptions): RegistryCl
   const registries = options.registries.map(registryAddress);
   if (registries.length === 0) throw new HoldfastError('invalid_argument', 'Name at least one registry.');
   const { host, key, confirmBeats } = options;
-  const transport = options.transport ?? new HttpTransport({ key });
+  const transport = options.transport ?? new HttpTransport(key);
   const observe = refusedOnce(options.observe ?? ignore);
   const watches = new Map<string, ServiceWatch>();
   const announcings: Announcing[] = [];

@@ -27,9 +27,7 @@ export function exchange(
     isOver = true;
     listener.ended(error);
   };
-  const request = url.startsWith('https:')
-    ? process.getBuiltinModule('node:https').request(url, options)
-    : process.getBuiltinModule('node:http').request(url, { ...options, agent });
+  const request = process.getBuiltinModule('node:http').request(url, { ...options, agent });
   request.on('error', end).on('response', (response) => {
     response.on('error', end).on('end', end);
     response.on('data', (chunk: Buffer) => isOver || listener.received(chunk));

@@ -15,8 +15,8 @@ export class HttpTransport implements RegistryTransport {
   readonly #agent = memberAgent();
 
   /** `key` goes with every write. */
-  constructor(options: { readonly key?: string | undefined }) {
-    this.#key = options.key;
+  constructor(key: string | undefined) {
+    this.#key = key;
   }
 
   watch(

@@ -13,31 +13,27 @@ import type { RegistryTransport } from './transport.ts';
 type Listener = (view: DiscoveryView) => void;
 type ConnectEffect = Extract<ViewEffect, { type: 'connect' }>;
 
+interface ServiceWatchOptions {
+  readonly service: string;
+  readonly host: Host;
+  readonly transport: RegistryTransport;
+  readonly registries: readonly string[];
+  readonly confirmBeats: number | undefined;
+  readonly observe: Observe<RegistryEvent>;
+}
+
 /** Runs the view of one service: one stream to one registry at a time, shared by all listeners. */
 export class ServiceWatch {
-  readonly #service: string;
-  readonly #host: Host;
-  readonly #transport: RegistryTransport;
-  readonly #observe: Observe<RegistryEvent>;
+  readonly #options: ServiceWatchOptions;
   readonly #core: ViewCore;
   readonly #step: (event: ViewEvent) => void;
   readonly #listeners = new Set<Listener>();
   #timer: Timer | undefined;
   #giveUp: (() => void) | undefined;
 
-  constructor(options: {
-    readonly service: string;
-    readonly host: Host;
-    readonly transport: RegistryTransport;
-    readonly registries: readonly string[];
-    readonly confirmBeats: number | undefined;
-    readonly observe: Observe<RegistryEvent>;
-  }) {
+  constructor(options: ServiceWatchOptions) {
     const { service, host, registries, confirmBeats } = options;
-    this.#transport = options.transport;
-    this.#service = service;
-    this.#host = host;
-    this.#observe = options.observe;
+    this.#options = options;
     this.#core = new ViewCore({ service, registries, confirmBeats });
     this.#step = drive(this.#core, (effect) => this.#run(effect));
     this.#step({ type: 'start', nowMs: host.clock.nowMs() });
@@ -63,7 +59,7 @@ export class ServiceWatch {
   }
 
   #run(effect: ViewEffect): void {
-    const { clock, random } = this.#host;
+    const { clock, random } = this.#options.host;
     switch (effect.type) {
       case 'connect':
         this.#connect(effect);
@@ -83,7 +79,7 @@ export class ServiceWatch {
         for (const listener of [...this.#listeners]) listener(effect.view);
         return;
       case 'report':
-        this.#observe(effect.report);
+        this.#options.observe(effect.report);
         return;
       default:
         unreachable(effect);
@@ -91,9 +87,9 @@ export class ServiceWatch {
   }
 
   #connect({ attempt, registry, from }: ConnectEffect): void {
-    const { clock } = this.#host;
+    const { clock } = this.#options.host;
     const parser = new SseParser(limits.sseLineCharsMax);
-    this.#giveUp = this.#transport.watch(registry, this.#service, from, {
+    this.#giveUp = this.#options.transport.watch(registry, this.#options.service, from, {
       opened: () => this.#step({ type: 'opened', attempt, nowMs: clock.nowMs() }),
       received: (chunk) => {
         const frames = framesOf(parser, chunk);
@@ -109,7 +105,7 @@ export class ServiceWatch {
   }
 
   #failed(attempt: number, why: string): void {
-    const { clock, random } = this.#host;
+    const { clock, random } = this.#options.host;
     this.#step({ type: 'failed', attempt, nowMs: clock.nowMs(), random: random.fraction(), why });
   }
 }

@@ -1,24 +1,19 @@
+import { limits } from '../limits.ts';
+
 /**
  * The incarnations that are permanently removed, so that a late renewal cannot bring them back. The set is
  * bounded: the oldest entry is evicted first, long after its last request could still be in flight.
  */
 export class Fences {
-  readonly #sizeMax: number;
   readonly #fenced = new Set<string>();
-
-  constructor(sizeMax: number) {
-    this.#sizeMax = sizeMax;
-  }
 
   add(service: string, id: string, incarnation: string): void {
     const fence = key(service, id, incarnation);
     this.#fenced.delete(fence);
     this.#fenced.add(fence);
-    if (this.#fenced.size <= this.#sizeMax) return;
-    for (const oldest of this.#fenced) {
-      this.#fenced.delete(oldest);
-      return;
-    }
+    if (this.#fenced.size <= limits.fencesMax) return;
+    const [oldest] = this.#fenced;
+    this.#fenced.delete(oldest as string);
   }
 
   has(service: string, id: string, incarnation: string): boolean {

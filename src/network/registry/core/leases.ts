@@ -37,7 +37,7 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
   readonly #epoch: string;
   readonly #services = new Map<string, Map<string, Lease>>();
   readonly #history: History;
-  readonly #fences = new Fences(limits.fencesMax);
+  readonly #fences = new Fences();
   readonly #hold = new SelfPreservation();
   #size = 0;
   #bytes = 0;

@@ -1,8 +1,8 @@
 import type { RedisClientType } from 'redis';
-import type { Clock, Timer } from '../../../../foundation/host/index.ts';
+import type { Clock } from '../../../../foundation/host/index.ts';
 import { limits } from '../../limits.ts';
 import type { RedisAddress } from './address.ts';
-import { RedisFailure, redisFailure, silence } from './failures.ts';
+import { RedisFailure, redisFailure } from './failures.ts';
 
 type Client = RedisClientType<Record<string, never>, Record<string, never>, Record<string, never>, 2>;
 
@@ -85,14 +85,15 @@ export class RedisConnection {
   #within<T>(withinMs: number, pending: Promise<T>): Promise<T> {
     const { address, clock } = this.#options;
     const { promise, resolve, reject } = Promise.withResolvers<T>();
-    let timer: Timer | undefined;
     const fail = (failure: RedisFailure): void => {
       this.#waiting.delete(fail);
-      timer?.cancel();
+      timer.cancel();
       reject(failure);
     };
     this.#waiting.add(fail);
-    timer = clock.setTimer(withinMs, () => this.#end(silence(address.shown, withinMs)));
+    const timer = clock.setTimer(withinMs, () =>
+      this.#end(new RedisFailure(`Redis at ${address.shown} did not respond within ${withinMs} ms.`)),
+    );
     pending.then(
       (value) => {
         this.#waiting.delete(fail);

@@ -57,7 +57,3 @@ export function redisFailure(error: unknown, shown: string): RedisFailure {
   }
   return new RedisFailure(`${where} cannot be used: ${text.replace(/\.$/, '')}.`, { cause: error });
 }
-
-export function silence(shown: string, withinMs: number): RedisFailure {
-  return new RedisFailure(`Redis at ${shown} did not respond within ${withinMs} ms.`);
-}

@@ -55,9 +55,10 @@ export class RedisLeases {
   constructor(options: LeasesOptions) {
     this.#options = options;
     this.#keys = keyNames.map((name) => options.prefix + name);
-    const sources = Object.entries(scriptsFor(options.settings)).map(([name, source]) => {
-      return [name, redisScript(source)];
-    });
+    const sources = Object.entries(scriptsFor(options.settings)).map(([name, source]) => [
+      name,
+      redisScript(source),
+    ]);
     this.#scripts = Object.fromEntries(sources);
   }
 
