@@ -48,8 +48,3 @@ export function readOtherTarget(method: string, target: string): Target | Proble
 
 const absoluteForm = /^https?:\/\/([^/?]+)(.*)$/i;
 const badTarget = 'The address is not valid: it begins with / or with http:// and a host.';
-
-/**
- * `uri-host [":" port]` (RFC 3986, 3.2), never empty (RFC 9110, 4.2.1): no user, path or white space. The
- * grammar allows a comma, but it is rejected because other parsers join two Host headers with one.
- */
