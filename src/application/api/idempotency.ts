@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { sql } from 'kysely';
 import type { Timer } from '../../foundation/host/index.ts';
 import { HoldfastError, must } from '../../foundation/std/index.ts';
@@ -110,7 +110,7 @@ export class IdempotencyStore {
       throw new HoldfastError('invalid_argument', text);
     }
     const id = JSON.stringify([operation, user, String(key)]);
-    const idempotencyKey = createHash('sha256').update(this.#service).update(id).digest('base64url');
+    const idempotencyKey = hash('sha256', this.#service + id, 'base64url');
     return { ...request, id, fingerprint: fingerprintOf(input), idempotencyKey };
   }
 
@@ -193,5 +193,5 @@ function fingerprintOf(input: unknown): string {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
     return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
   });
-  return createHash('sha256').update(text).digest('base64url');
+  return hash('sha256', text, 'base64url');
 }

@@ -17,12 +17,13 @@ export const limits = {
   /** How long a consumer's request waits for events, and how much longer for the response. */
   waitMs: 1_000,
   responseGraceMs: 2_000,
-  /** A consumer that has caught up pulls at most this often, so that a steady stream forms batches. */
-  pullIntervalMs: 10,
+  /** The longest pause of a consumer that has caught up, before its next pull. */
+  restMsMax: 10,
   /** While consumers wait, an instance looks this often for events that other instances have committed. */
   pollMs: 10,
-  /** The polling interval after `idleAfterMs` without an event. */
+  /** The polling interval after `idleAfterMs` without an event, or without one that had no signal. */
   idlePollMs: 100,
+  listeningPollMs: 500,
   idleAfterMs: 2_000,
   /** How often a producer records a consumer's position: when it has moved, and when it has not. */
   acknowledgeMs: 500,

@@ -1,4 +1,6 @@
 import { fstatSync, write as writeFile, writeSync } from 'node:fs';
+// The global would be replaced by the fake timers of a user's test.
+import { clearTimeout, setTimeout } from 'node:timers';
 import { limits } from './limits.ts';
 
 /** Where lines go. `write` never blocks and never throws. */
@@ -62,6 +64,8 @@ export class FileDestination implements LogDestination {
   #sending: Buffer | undefined;
   #sent = 0;
   #retry: NodeJS.Timeout | undefined;
+  /** Runs after a write. The lines that arrive until it ends share the next one. */
+  #pause: NodeJS.Timeout | undefined;
   #dropped = 0;
   /** The dropped lines that a notice in flight reports. */
   #reported = 0;
@@ -82,10 +86,11 @@ export class FileDestination implements LogDestination {
       return;
     }
     this.#waiting += line;
-    if (this.#sending === undefined) this.#sendNext();
+    if (this.#sending === undefined && this.#pause === undefined) this.#sendNext();
   }
 
   flush(): Promise<void> {
+    if (this.#pause !== undefined) this.#resume();
     if (this.#gone || this.#sending === undefined) return Promise.resolve();
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, limits.logFlushTimeoutMs);
@@ -143,6 +148,13 @@ export class FileDestination implements LogDestination {
       this.#reportDropped();
     }
     if (this.#sending !== undefined) return;
+    if (this.#flushed.length > 0 || this.#waiting.length > limits.logPausedCharsMax) this.#resume();
+    else this.#pause = setTimeout(this.#resume, limits.logPauseMs).unref();
+  };
+
+  readonly #resume = (): void => {
+    clearTimeout(this.#pause);
+    this.#pause = undefined;
     if (this.#waiting !== '') this.#sendNext();
     else this.#settleFlushes();
   };

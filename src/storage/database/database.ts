@@ -1,12 +1,15 @@
 import { Kysely, type KyselyPlugin } from 'kysely';
 import type { ReadonlyKysely } from 'kysely/readonly';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { type DialectOptions, dialectOf } from './dialect.ts';
+import type { ConnectionOptions } from './connection.ts';
+import { type Props, propsOf } from './dialect.ts';
+import type { Signals } from './engine.ts';
 import { type Enqueuer, type JobTable, noJobTable } from './enqueuer.ts';
 import { readHistory } from './migrations/history.ts';
 import type { Migrations } from './migrations/list.ts';
 import { Migrator } from './migrations/migrator.ts';
 import { withRetries } from './retry.ts';
+import type { StatementTimes } from './statement-times.ts';
 import type { DatabaseStatus } from './telemetry.ts';
 import {
   ManualTransactionBuilder,
@@ -26,20 +29,23 @@ import {
  * const notesOf = (database: Database<Tables>) => database.selectFrom('notes').selectAll().execute();
  */
 export class Database<Tables> extends Kysely<Tables> {
-  readonly #options: DialectOptions;
+  readonly #options: ConnectionOptions;
   readonly #plugins: KyselyPlugin[];
   readonly #fresh: Kysely<Tables>;
-  readonly #exclusive: Kysely<Tables>;
+  readonly #props: Props;
+  readonly #exclusive: Props;
   readonly #parts: TransactionParts;
   /** The `total` of the migration history from before the catalog was last read. */
   #catalogTotal: number | undefined;
 
   /** Applications get an instance from `defineService` or `openDatabase`. */
-  constructor(options: DialectOptions, plugins: KyselyPlugin[]) {
-    super({ dialect: dialectOf(options), plugins });
+  constructor(options: ConnectionOptions, plugins: KyselyPlugin[]) {
+    const props = propsOf(options, plugins);
+    super(props);
+    this.#props = props;
     this.#options = options;
     this.#plugins = plugins;
-    this.#fresh = this.#with({ stalenessMsMax: 0 });
+    this.#fresh = new Kysely(this.#with({ stalenessMsMax: 0 }));
     this.#exclusive = this.#with({ kind: 'exclusive' });
     this.#parts = {
       outbox: noOutbox,
@@ -53,7 +59,7 @@ export class Database<Tables> extends Kysely<Tables> {
    * deadlock or a lost connection, so it must have no effects outside the transaction.
    */
   override transaction(): RetryingTransactionBuilder<Tables> {
-    return new RetryingTransactionBuilder(super.transaction(), this.#parts);
+    return new RetryingTransactionBuilder(this.#props, this.#parts);
   }
 
   /** Starts a transaction that the caller ends. It is not retried. */
@@ -84,7 +90,7 @@ export class Database<Tables> extends Kysely<Tables> {
 
   /** Like `transaction()`, and no other exclusive transaction overlaps it, on any instance. */
   exclusively<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
-    return new RetryingTransactionBuilder(this.#exclusive.transaction(), this.#parts).execute(work);
+    return new RetryingTransactionBuilder<Tables>(this.#exclusive, this.#parts).execute(work);
   }
 
   /**
@@ -96,7 +102,7 @@ export class Database<Tables> extends Kysely<Tables> {
     if (!(stalenessMsMax >= 0)) {
       throw new HoldfastError('internal', `stalenessMsMax must be 0 or more, not ${stalenessMsMax}.`);
     }
-    const reader = stalenessMsMax === 0 ? this.#fresh : this.#with({ stalenessMsMax });
+    const reader = stalenessMsMax === 0 ? this.#fresh : new Kysely(this.#with({ stalenessMsMax }));
     return reader as unknown as ReadonlyKysely<Tables>;
   }
 
@@ -137,6 +143,16 @@ export class Database<Tables> extends Kysely<Tables> {
     return this.#options.telemetry.status();
   }
 
+  /** Returns the statements that have taken longest on average in this instance, the slowest first. */
+  slowestStatements(): StatementTimes[] {
+    return this.#options.telemetry.statements.slowest();
+  }
+
+  /** @internal Undefined on SQLite. */
+  get signals(): Signals | undefined {
+    return this.#options.engine.signals;
+  }
+
   /** Not supported: session state would survive neither a failover nor a connection pooler. */
   override connection(): never {
     throw new HoldfastError('unimplemented', 'A connection cannot be reserved: use transaction() instead.');
@@ -147,7 +163,7 @@ export class Database<Tables> extends Kysely<Tables> {
     return this.#options.engine.close();
   }
 
-  #with(options: Partial<DialectOptions>): Kysely<Tables> {
-    return new Kysely({ dialect: dialectOf({ ...this.#options, ...options }), plugins: this.#plugins });
+  #with(options: Partial<ConnectionOptions>): Props {
+    return propsOf({ ...this.#options, ...options }, this.#plugins);
   }
 }

@@ -1,69 +1,86 @@
 import {
   CompiledQuery,
   type DatabaseConnection,
+  DefaultQueryExecutor,
   type Dialect,
   type Driver,
+  type KyselyPlugin,
+  type KyselyProps,
   PostgresAdapter,
   PostgresIntrospector,
+  type QueryCompiler,
   type QueryResult,
   SqliteAdapter,
   SqliteIntrospector,
-  type TransactionSettings,
 } from 'kysely';
-import { HoldfastError, must } from '../../foundation/std/index.ts';
-import type { BeginOptions, Engine, Result, Session, Statement } from './engine.ts';
-import { nameStatement } from './errors.ts';
-import { type Operation, operationOf } from './operation.ts';
-import { type DatabaseHost, withRetries } from './retry.ts';
+import { Connection, type ConnectionOptions } from './connection.ts';
 import { quoteIdentifier } from './sql-text.ts';
-import type { DatabaseTelemetry } from './telemetry.ts';
-import type { Catalog } from './values/catalog.ts';
 import { compilers } from './values/compiler.ts';
-import type { Differences } from './values/differences.ts';
-import { bindParameters } from './values/parameters.ts';
-import { convertComputed } from './values/results.ts';
-import type { Warn } from './warnings.ts';
 
-export interface DialectOptions extends Pick<BeginOptions, 'kind'> {
-  readonly engine: Engine;
-  readonly host: DatabaseHost;
-  readonly telemetry: DatabaseTelemetry;
-  readonly catalog: Catalog;
-  readonly loadCatalog: () => Promise<void>;
-  /** The caller reads the catalog itself once it has changed the schema. */
-  readonly skipsCatalog?: boolean | undefined;
-  /** Warns of differences from PostgreSQL. Set only on SQLite. */
-  readonly differences: Differences | undefined;
-  readonly warn: Warn;
-  /** If set, only reads are accepted, and they may go to replicas. */
-  readonly stalenessMsMax?: number | undefined;
+/** What a Kysely instance or transaction is built from. */
+export interface Props extends KyselyProps {
+  readonly executor: Executor;
 }
 
-/** The Kysely dialect that sends statements to an engine. */
-export function dialectOf(options: DialectOptions): Dialect {
-  const isSqlite = options.engine.system === 'sqlite';
-  return {
-    createDriver: () => driverOf(options),
-    createAdapter: () => (isSqlite ? new ConcurrentSqliteAdapter() : new PostgresAdapter()),
-    createQueryCompiler: () => new compilers[options.engine.system](options.catalog, options.warn),
-    createIntrospector: (db) => (isSqlite ? new SqliteIntrospector(db) : new PostgresIntrospector(db)),
+/** Returns the props of a Kysely instance that sends its statements to an engine. */
+export function propsOf(options: ConnectionOptions, plugins: KyselyPlugin[] = []): Props {
+  const { system } = options.engine;
+  const connect = (): Connection => new Connection(options);
+  const driver = driverOf(connect);
+  const adapter = system === 'sqlite' ? new SqliteAdapter() : new PostgresAdapter();
+  const compiler = new compilers[system](options.catalog, options.warn);
+  const dialect: Dialect = {
+    createDriver: () => driver,
+    createAdapter: () => adapter,
+    createQueryCompiler: () => compiler,
+    createIntrospector: (db) =>
+      system === 'sqlite' ? new SqliteIntrospector(db) : new PostgresIntrospector(db),
   };
+  const executor = new Executor(compiler, adapter, connect, plugins);
+  return { config: { dialect, plugins }, dialect, driver, executor };
 }
 
-/** The engine has its own write lock. Kysely's would also block reads, and be held during fsync. */
-class ConcurrentSqliteAdapter extends SqliteAdapter {
-  override get supportsMultipleConnections(): boolean {
-    return true;
+/** Skips Kysely's layers of connection providers where it can. They cost more than a small statement. */
+class Executor extends DefaultQueryExecutor {
+  readonly connect: () => Connection;
+  readonly #compiler: QueryCompiler;
+
+  constructor(
+    compiler: QueryCompiler,
+    adapter: Executor['adapter'],
+    connect: () => Connection,
+    plugins: readonly KyselyPlugin[],
+  ) {
+    super(compiler, adapter, { provideConnection: (use) => use(connect()) }, [...plugins]);
+    this.connect = connect;
+    this.#compiler = compiler;
+  }
+
+  /** Returns an executor that sends all statements to one connection. */
+  on(connection: Connection): Executor {
+    return new Executor(this.#compiler, this.adapter, () => connection, this.plugins);
+  }
+
+  override executeQuery<R>(
+    query: CompiledQuery,
+    options?: { signal?: AbortSignal },
+  ): Promise<QueryResult<R>> {
+    const isPlain = this.plugins.length === 0 && options?.signal === undefined;
+    return isPlain ? this.connect().executeQuery(query) : super.executeQuery(query, options);
+  }
+
+  override withoutPlugins(): Executor {
+    return this.plugins.length === 0 ? this : new Executor(this.#compiler, this.adapter, this.connect, []);
   }
 }
 
-function driverOf(options: DialectOptions): Driver {
+function driverOf(connect: () => Connection): Driver {
   const savepoint = (command: string) => async (connection: DatabaseConnection, name: string) => {
     await connection.executeQuery(CompiledQuery.raw(`${command} ${quoteIdentifier(name)}`));
   };
   return {
     init: async () => {},
-    acquireConnection: async () => new Connection(options),
+    acquireConnection: async () => connect(),
     beginTransaction: (connection: Connection, settings) => connection.begin(settings),
     commitTransaction: (connection: Connection) => connection.commit(),
     rollbackTransaction: (connection: Connection) => connection.rollback(),
@@ -74,138 +91,3 @@ function driverOf(options: DialectOptions): Driver {
     destroy: async () => {},
   };
 }
-
-/** Holds a real connection only during a transaction, so that a retry can go to another server. */
-class Connection implements DatabaseConnection {
-  readonly #options: DialectOptions;
-  #session: Session | undefined;
-  /** A failed statement fails the whole transaction on both engines, even if the caller catches it. */
-  #failure: unknown;
-  /** The catalog to restore if a transaction that changed the schema does not commit. */
-  #tablesBefore: Catalog['tables'] | undefined;
-
-  constructor(options: DialectOptions) {
-    this.#options = options;
-  }
-
-  executeQuery<R>(statement: Statement): Promise<QueryResult<R>> {
-    const { host, telemetry } = this.#options;
-    const operation = operationOf(statement.sql);
-    const session = this.#session;
-    const run = (): Promise<Result> =>
-      session === undefined
-        ? withRetries(host, () => this.#standalone(statement, operation), telemetry.countRetry)
-        : this.#inTransaction(session, statement, operation);
-    const named = (error: unknown): never => {
-      nameStatement(error, statement);
-      throw error;
-    };
-    return telemetry.measure(operation.name, statement.sql, run).catch(named) as Promise<QueryResult<R>>;
-  }
-
-  streamQuery(): never {
-    throw new HoldfastError(
-      'unimplemented',
-      'Results cannot be streamed: read them in pages with limit().',
-    );
-  }
-
-  async begin(settings: TransactionSettings): Promise<void> {
-    const { engine, kind, catalog, skipsCatalog } = this.#options;
-    // PostgreSQL's name for snapshot isolation.
-    const isolationLevel =
-      settings.isolationLevel === 'snapshot' ? 'repeatable read' : settings.isolationLevel;
-    const session = await engine.begin({ ...settings, ...(isolationLevel && { isolationLevel }), kind });
-    this.#session = session;
-    if (skipsCatalog || (kind !== 'migration' && kind !== 'rebuild')) return;
-    // Another instance may have applied the previous migration.
-    await catalog
-      .load((statement) => session.query(statement))
-      .catch(async (error: unknown) => {
-        await this.rollback();
-        throw error;
-      });
-  }
-
-  async commit(): Promise<void> {
-    if (this.#failure !== undefined) {
-      await this.rollback();
-      throw this.#failure;
-    }
-    const session = must(this.#session, 'a transaction to commit');
-    this.#session = undefined;
-    await this.#options.telemetry.measure('COMMIT', 'COMMIT', () => session.commit() as Promise<undefined>);
-    this.#tablesBefore = undefined;
-  }
-
-  async rollback(): Promise<void> {
-    const session = this.#session;
-    this.#session = undefined;
-    if (this.#tablesBefore !== undefined) this.#options.catalog.tables = this.#tablesBefore;
-    await session?.rollback();
-  }
-
-  async #inTransaction(session: Session, statement: Statement, { name }: Operation): Promise<Result> {
-    // A rollback to a savepoint makes the transaction usable again.
-    if (this.#failure !== undefined && name !== 'ROLLBACK') throw this.#failure;
-    try {
-      const result = await this.#send(statement, (bound) => session.query(bound));
-      if (changesSchema(name) && !this.#options.skipsCatalog) {
-        this.#tablesBefore ??= this.#options.catalog.tables;
-        await this.#options.catalog.load((select) => session.query(select));
-      }
-      this.#failure = undefined;
-      return result;
-    } catch (error) {
-      this.#failure = error;
-      throw error;
-    }
-  }
-
-  async #standalone(statement: Statement, { name, kind }: Operation): Promise<Result> {
-    const { engine, telemetry, stalenessMsMax } = this.#options;
-    if (this.#options.kind === 'migration lock') {
-      return this.#send(statement, (bound) => engine.run(bound, 'migration'));
-    }
-    if (kind === 'read') {
-      const result = await this.#send(statement, (bound) => engine.read(bound, stalenessMsMax));
-      telemetry.countRead(result.server);
-      return result;
-    }
-    if (stalenessMsMax !== undefined) throw misuse(`A replica accepts only reads, not ${name}.`);
-    if (name === 'BEGIN' || name === 'START' || name === 'SAVEPOINT') {
-      throw misuse(`${name} would leave a shared connection in a transaction: use transaction() instead.`);
-    }
-    if (kind === 'other') {
-      const result = await this.#send(statement, (bound) => engine.run(bound));
-      // The statement has taken effect, so a failure to read the catalog must not be reported as its own.
-      if (changesSchema(name)) await this.#options.loadCatalog().catch(() => {});
-      return result;
-    }
-    // An explicit transaction has an id, by which a lost response to its commit can be resolved.
-    const session = await engine.begin({ isolationLevel: 'read committed' });
-    const result = await this.#send(statement, (bound) => session.query(bound)).catch(
-      async (error: unknown) => {
-        await session.rollback();
-        throw error;
-      },
-    );
-    await session.commit();
-    return result;
-  }
-
-  /** Converts the values of a statement in both directions. */
-  async #send(statement: Statement, send: (bound: Statement) => Promise<Result>): Promise<Result> {
-    const { engine, catalog, differences } = this.#options;
-    const bound = bindParameters(statement, engine.system, catalog.bindsFloats);
-    if (statement.rawRows !== undefined) return send({ ...bound, rawRows: statement.rawRows });
-    const result = await send(bound);
-    convertComputed(result, statement.sql, engine.system, catalog);
-    differences?.check(statement, result);
-    return result;
-  }
-}
-
-const changesSchema = (name: string): boolean => name === 'CREATE' || name === 'ALTER' || name === 'DROP';
-
-const misuse = (text: string): HoldfastError => new HoldfastError('internal', text);

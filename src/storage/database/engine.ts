@@ -22,6 +22,8 @@ export interface BeginOptions extends TransactionSettings {
    * - `migration lock` takes only that lock, on PostgreSQL, while statements run outside the transaction.
    */
   readonly kind?: 'exclusive' | 'migration' | 'rebuild' | 'migration lock' | undefined;
+  /** Whether the transaction runs again after a transient failure. */
+  readonly isRetried?: boolean | undefined;
 }
 
 /** An open transaction. It ends with one call of `commit` or `rollback`, even if that call rejects. */
@@ -40,6 +42,7 @@ export interface Engine {
   readonly system: 'sqlite' | 'postgresql';
   /** The PostgreSQL schema that the URL names, unless it is `public`. */
   readonly schema?: string | undefined;
+  readonly signals?: Signals | undefined;
   /** Reads from the primary, or from a replica that is at most `stalenessMsMax` behind if that is given. */
   read(statement: Statement, stalenessMsMax?: number): Promise<Result>;
   /** Runs a statement that may be forbidden inside a transaction, such as VACUUM. */
@@ -50,6 +53,14 @@ export interface Engine {
   isReady(): boolean;
   servers(): readonly ServerState[];
   close(): Promise<void>;
+}
+
+/** Wakes the other instances that use a database. A signal can be lost, so it only makes polling rarer. */
+export interface Signals {
+  /** Whether signals arrive at present. */
+  isListening(): boolean;
+  listen(topic: string, receive: () => void): void;
+  send(topic: string): void;
 }
 
 export interface ServerState {

@@ -29,5 +29,6 @@ export { isOutcomeUnknown } from './errors.ts';
 export type { AnyTables, Migration, Migrations } from './migrations/list.ts';
 export { type DatabaseDefinition, type OpenOptions, openDatabase } from './open.ts';
 export { type DatabasePlace, databasePlace } from './place.ts';
+export type { StatementTimes } from './statement-times.ts';
 export type { DatabaseStatus, QueryEnded, ServerStatus } from './telemetry.ts';
 export type { Outbox, Transaction } from './transaction.ts';

@@ -19,11 +19,17 @@ export const limits = {
   warningsMax: 200,
   /** Characters of a statement that a span, an error or a warning records. */
   spanStatementLengthMax: 2_000,
+  /** A statement that takes this long is logged by default, and then not again for `slowQueryQuietMs`. */
+  slowQueryMs: 250,
+  slowQueryQuietMs: 60_000,
+  /** Statements whose durations are kept, and listed. Beyond the first, the faster half is forgotten. */
+  timedStatementsMax: 500,
+  slowestStatementsMax: 10,
+  /** The total text length of the prepared statements that a connection keeps. */
+  preparedLengthMax: 250_000,
 
   /** SQLite: how long a write waits for the write lock. */
   busyMs: 2_000,
-  /** SQLite: the total text length of the prepared statements that a connection keeps. */
-  preparedLengthMax: 250_000,
   /** SQLite: bounds of the search for differences from PostgreSQL. */
   checkedStatementsMax: 2_000,
   checkedStatementLengthMax: 4_000,
@@ -42,6 +48,14 @@ export const limits = {
   statementTimeoutMs: 5_000,
   /** The client waits this much longer for the response before it closes the connection. */
   responseGraceMs: 1_000,
+  /** A connection discards its prepared statements when it has this many, or when they are this old. */
+  preparedMax: 200,
+  preparedMs: 5_000,
+  /** Concurrent executions of one read share a connection: this many, if they should take no longer. */
+  sharedReadsMax: 16,
+  sharedReadsMs: 10,
+  /** The least time between two signals of one instance. */
+  signalMs: 5,
   /** How often a connection checks whether a response is overdue. */
   watchdogMs: 100,
   /** The interval between health checks of a server, with and without a writable primary. */

@@ -22,6 +22,8 @@ export interface DatabaseDefinition<Tables = AnyTables> {
   readonly statementTimeoutMs?: number | undefined;
   /** Connections to each PostgreSQL server; 10 by default. The URL's `connection_limit` overrides it. */
   readonly poolSize?: number | undefined;
+  /** A statement that takes this long is logged as a warning, at most once a minute. The default is 250. */
+  readonly slowQueryMs?: number | undefined;
 }
 
 export interface OpenOptions<Tables> extends Omit<DatabaseDefinition, 'migrations'>, TelemetryOptions {
@@ -81,8 +83,9 @@ export async function openEngine(place: DatabasePlace, options: OpenOptions<AnyT
     log,
     statementTimeoutMs = limits.statementTimeoutMs,
     poolSize = limits.connectionsMax,
+    slowQueryMs = limits.slowQueryMs,
   } = options;
-  for (const [name, value] of Object.entries({ statementTimeoutMs, poolSize })) {
+  for (const [name, value] of Object.entries({ statementTimeoutMs, poolSize, slowQueryMs })) {
     if (Number.isInteger(value) && value >= 1 && value <= 2 ** 30) continue;
     const text = `${name} must be a whole number from 1 to ${2 ** 30}, not ${value}.`;
     throw new HoldfastError('invalid_argument', text);

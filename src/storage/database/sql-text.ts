@@ -32,6 +32,16 @@ export function outlineOf(sql: string): string {
     .trim();
 }
 
+/** Returns the statement without its values, so that it is the same for lists of any length. */
+export function shapeOf(sql: string): string {
+  const onQuoted = (text: string): string => (text.startsWith('"') ? text : isComment(text) ? ' ' : '?');
+  return mapSql(sql, (code) => code.replaceAll(/\$\d+/g, '?'), onQuoted)
+    .replaceAll(/\s+/g, ' ')
+    .replaceAll(/(\([^()]*\))(?:, ?\1)+/g, '$1')
+    .replaceAll(/\?(?:, ?\?)+/g, '?')
+    .trim();
+}
+
 /** Splits a statement into words, symbols and quoted parts. Layout and comments do not affect the result. */
 export function tokensOf(sql: string): readonly string[] {
   const tokens = (sql.replaceAll('\r\n', '\n').match(token) ?? []).filter((text) => !isComment(text));

@@ -1,8 +1,11 @@
 import type { Clock } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Attributes, Family, Histogram, Meter } from '../../foundation/telemetry/index.ts';
-import type { Engine, Result, ServerState } from './engine.ts';
+import type { Engine, Result, ServerState, Statement } from './engine.ts';
+import { nameStatement } from './errors.ts';
 import { limits } from './limits.ts';
+import type { Operation } from './operation.ts';
+import { StatementTimer, type StatementTimerOptions } from './statement-times.ts';
 
 /** @internal A finished statement or commit, for a span. */
 export interface QueryEnded {
@@ -29,7 +32,7 @@ export interface ServerStatus extends ServerState {
   readonly readShare: number;
 }
 
-export interface TelemetryOptions {
+export interface TelemetryOptions extends StatementTimerOptions {
   readonly meter?: Meter | undefined;
   /** Called in the async context of the query. */
   readonly onQuery?: ((query: QueryEnded) => void) | undefined;
@@ -37,6 +40,7 @@ export interface TelemetryOptions {
 
 /** Records the metrics and spans of one database. */
 export class DatabaseTelemetry {
+  readonly statements: StatementTimer;
   readonly #engine: Engine;
   readonly #clock: Clock;
   readonly #onQuery: TelemetryOptions['onQuery'];
@@ -44,7 +48,9 @@ export class DatabaseTelemetry {
   readonly #reads = new Map<string, number>();
   #retries = 0;
 
-  constructor(engine: Engine, clock: Clock, { meter, onQuery }: TelemetryOptions) {
+  constructor(engine: Engine, clock: Clock, options: TelemetryOptions) {
+    const { meter, onQuery } = options;
+    this.statements = new StatementTimer(options);
     this.#engine = engine;
     this.#clock = clock;
     this.#onQuery = onQuery;
@@ -67,11 +73,13 @@ export class DatabaseTelemetry {
     this.#reads.set(server, (this.#reads.get(server) ?? 0) + 1);
   }
 
+  /** Also makes the error of a failed statement fit for a log. */
   async measure<T extends Result | undefined>(
-    name: string,
-    sql: string,
+    { name, kind }: Operation,
+    statement: Statement,
     run: () => Promise<T>,
   ): Promise<T> {
+    const { sql } = statement;
     const startMs = this.#clock.nowMs();
     let result: T | undefined;
     let errorType: string | undefined;
@@ -80,12 +88,14 @@ export class DatabaseTelemetry {
       return result;
     } catch (error) {
       errorType = errorTypeOf(error);
+      nameStatement(error, statement);
       throw error;
     } finally {
       const { system } = this.#engine;
       const endedAtMs = this.#clock.nowMs();
       const durationMs = endedAtMs - startMs;
       this.#durations?.of(system, name, errorType).record(durationMs / 1_000);
+      if (kind !== 'other') this.statements.record(sql, durationMs, endedAtMs);
       const attributes = (): Attributes => ({
         'db.system.name': system,
         'db.operation.name': name,

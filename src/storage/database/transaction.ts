@@ -3,11 +3,14 @@ import {
   type ControlledTransaction,
   ControlledTransactionBuilder,
   type IsolationLevel,
-  type Transaction as KyselyTransaction,
+  Transaction as KyselyTransaction,
   TransactionBuilder,
+  type TransactionSettings,
+  validateTransactionSettings,
 } from 'kysely';
 import type { Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
+import type { Props } from './dialect.ts';
 import { withoutDrizzleWrapper } from './drizzle.ts';
 import type { Enqueuer, JobTable } from './enqueuer.ts';
 
@@ -90,41 +93,57 @@ function extend<Tx extends WithPlugins>(
 }
 
 export class RetryingTransactionBuilder<Tables> extends TransactionBuilder<Tables> {
-  readonly #builder: TransactionBuilder<Tables>;
+  readonly #props: Props;
   readonly #parts: TransactionParts;
+  readonly #settings: TransactionSettings;
 
-  constructor(builder: TransactionBuilder<Tables>, parts: TransactionParts) {
-    // Every method delegates, so the state of the base class is unused.
-    super({} as never);
-    this.#builder = builder;
+  constructor(props: Props, parts: TransactionParts, settings: TransactionSettings = {}) {
+    // Every method is overridden, so the state of the base class is unused.
+    super(noProps);
+    this.#props = props;
     this.#parts = parts;
+    this.#settings = settings;
   }
 
-  override setAccessMode(mode: AccessMode): RetryingTransactionBuilder<Tables> {
-    return new RetryingTransactionBuilder(this.#builder.setAccessMode(mode), this.#parts);
+  override setAccessMode(accessMode: AccessMode): RetryingTransactionBuilder<Tables> {
+    return new RetryingTransactionBuilder(this.#props, this.#parts, { ...this.#settings, accessMode });
   }
 
-  override setIsolationLevel(level: IsolationLevel): RetryingTransactionBuilder<Tables> {
-    return new RetryingTransactionBuilder(this.#builder.setIsolationLevel(level), this.#parts);
+  override setIsolationLevel(isolationLevel: IsolationLevel): RetryingTransactionBuilder<Tables> {
+    return new RetryingTransactionBuilder(this.#props, this.#parts, { ...this.#settings, isolationLevel });
   }
 
   override execute<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
-    return this.#parts.retry(async () => {
-      const writes: Writes = { onCommit: [] };
-      const result = await this.#builder.execute(async (tx) => {
-        try {
-          const value = await work(extend(tx, this.#parts, writes));
-          if (writes.last !== undefined) await writes.last;
-          return value;
-        } catch (error) {
-          throw withoutDrizzleWrapper(error);
-        }
-      });
-      for (const committed of writes.onCommit) committed();
-      return result;
+    return this.#parts.retry(() => this.#attempt(work));
+  }
+
+  async #attempt<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
+    validateTransactionSettings(this.#settings);
+    const { config, dialect, driver, executor } = this.#props;
+    const connection = executor.connect();
+    const tx = new KyselyTransaction<Tables>({
+      config,
+      dialect,
+      driver,
+      executor: executor.on(connection),
     });
+    const writes: Writes = { onCommit: [] };
+    await connection.begin({ ...this.#settings, isRetried: true });
+    let value: T;
+    try {
+      value = await work(extend(tx, this.#parts, writes));
+      if (writes.last !== undefined) await writes.last;
+      await connection.commit();
+    } catch (error) {
+      await connection.rollback();
+      throw withoutDrizzleWrapper(error);
+    }
+    for (const committed of writes.onCommit) committed();
+    return value;
   }
 }
+
+const noProps = Object.freeze({}) as never;
 
 /** Starts a transaction that the caller ends. It must await `publish` and `enqueue` before it commits. */
 export class ManualTransactionBuilder<Tables> extends ControlledTransactionBuilder<Tables> {
@@ -132,7 +151,7 @@ export class ManualTransactionBuilder<Tables> extends ControlledTransactionBuild
   readonly #parts: TransactionParts;
 
   constructor(builder: ControlledTransactionBuilder<Tables>, parts: TransactionParts) {
-    super({} as never);
+    super(noProps);
     this.#builder = builder;
     this.#parts = parts;
   }

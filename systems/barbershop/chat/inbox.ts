@@ -1,6 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { HoldfastError, isOutcomeUnknown } from 'holdfast';
-import { after, type Clock } from 'holdfast/host';
 import { limits } from './limits.ts';
 import { chatIdsOf, type Message, type Messages, type Post, type Verdict } from './messages.ts';
 
@@ -14,24 +13,21 @@ interface Waiting {
 export type OnStored = (chatId: number, messages: readonly Message[]) => void;
 
 /**
- * Batches messages into the database (group commit). Those that arrive during or soon after a write share the
- * next transaction, so the first after a pause does not wait, and high volume is cheap.
+ * Batches messages into the database (group commit). Those that arrive during a write share the next
+ * transaction, so none waits for a timer, and batches grow with the load.
  */
 export class Inbox {
   readonly #messages: Messages;
   /** Called for each chat with new messages, once per stored batch. */
   readonly #onStored: OnStored;
-  readonly #clock: Clock;
   readonly #waiting: Waiting[] = [];
   /** The write loop, which runs while messages are waiting. */
   #storing: Promise<void> | undefined;
-  #gathersUntilMs = -Infinity;
   /** By chat, the messages that wait for the outcome of a deletion. Other chats go on meanwhile. */
   readonly #held = new Map<number, Waiting[]>();
 
-  constructor(messages: Messages, clock: Clock, onStored: OnStored) {
+  constructor(messages: Messages, onStored: OnStored) {
     this.#messages = messages;
-    this.#clock = clock;
     this.#onStored = onStored;
   }
 
@@ -53,12 +49,11 @@ export class Inbox {
   }
 
   async #storeAll(): Promise<void> {
-    const gatherMs = this.#gathersUntilMs - this.#clock.nowMs();
-    if (gatherMs > 0) await after(this.#clock, gatherMs);
-    // Posts that arrive in this turn of the event loop join the batch.
-    else await nextTurn();
-    while (this.#waiting.length > 0) await this.#store(this.#nextBatch());
-    this.#gathersUntilMs = this.#clock.nowMs() + limits.gatherMs;
+    while (this.#waiting.length > 0) {
+      // Posts that arrive in this turn of the event loop join the batch.
+      await nextTurn();
+      await this.#store(this.#nextBatch());
+    }
     this.#storing = undefined;
   }
 

@@ -45,8 +45,6 @@ export const limits = {
   /** Maximum messages waiting for the database, and maximum messages in one transaction. */
   messagesWaitingMax: 10_000,
   messagesStoredMax: 500,
-  /** The batching delay after a transaction. Messages in it share the next one, and the writes to members. */
-  gatherMs: 20,
   /** Messages read from the database at once. */
   messagesReadMax: 100,
   /** Maximum size of one socket write, unless a single message is larger. */

@@ -119,6 +119,7 @@ export class Peers {
   /** Notifies the members on all instances of newly stored messages. */
   announce(chatId: number, stored: readonly Message[]): void {
     this.#rooms.take(chatId, stored);
+    if (this.#links === undefined) return;
     this.#broadcast(peerKind.news, peerNews({ chat: chatId, trace: currentTraceparent() }));
   }
 

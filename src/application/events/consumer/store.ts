@@ -53,19 +53,16 @@ export class PartitionStore {
 
   /** Stores `row` if its version is the next one, and throws `StaleCursor` otherwise. */
   async save(tx: Kysely<Tables>, row: CursorRow): Promise<void> {
-    const { stream, position, version, mark, lost } = row;
+    const { service, consumer, part, parts, source, stream, position, version, mark, lost } = row;
     // An UPDATE would scan this small table, and so conflict with every other serializable consumer.
-    const { numInsertedOrUpdatedRows } = await tx
-      .insertInto('holdfast_event_cursors')
-      .values(row)
-      .onConflict((conflict) =>
-        conflict
-          .columns(['service', 'consumer', 'part'])
-          .doUpdateSet({ stream, position, version, mark, lost })
-          .where('holdfast_event_cursors.version', '=', version - 1),
-      )
-      .executeTakeFirst();
-    if (numInsertedOrUpdatedRows !== 1n) throw new StaleCursor();
+    const { numAffectedRows } = await sql`INSERT INTO holdfast_event_cursors
+      (service, consumer, part, parts, source, stream, position, version, mark, lost)
+      VALUES (${service}, ${consumer}, ${part}, ${parts}, ${source}, ${stream}, ${position}, ${version},
+        ${mark}, ${lost})
+      ON CONFLICT (service, consumer, part) DO UPDATE SET stream = excluded.stream,
+        position = excluded.position, version = excluded.version, mark = excluded.mark, lost = excluded.lost
+      WHERE holdfast_event_cursors.version = excluded.version - 1`.execute(tx);
+    if (numAffectedRows !== 1n) throw new StaleCursor();
   }
 
   addReceipt(tx: Kysely<Tables>, events: readonly StoredEvent[]): Promise<void> {

@@ -51,7 +51,7 @@ export class PartitionWorker {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
-    const { name, source, types, partitions: parts } = this.#plan;
+    const { name, source, types, partitions: parts, isTransactional } = this.#plan;
     const { service, scope } = this.#parts;
     const own = { consumer: `${service}/${name}`, names: [...types.keys()], part: this.#part, parts };
     let cursor = await this.#store.load();
@@ -60,8 +60,10 @@ export class PartitionWorker {
       const { stream, position: after, mark } = cursor.row;
       const waitMs = Math.max(0, Math.min(limits.waitMs, cursor.dueMs - this.#nowMs()));
       const page = await this.#parts.pull(source, { ...own, stream, after, mark, waitMs }, signal);
-      const nextPullMs = scope.host.clock.nowMs() + limits.pullIntervalMs;
-      cursor = await this.#store.load();
+      const startMs = scope.host.clock.nowMs();
+      // A transaction finds out when it saves the cursor. An effect must not run for a stale one.
+      const isChecked = isTransactional && page.events.length > 0 && !cursor.hasParked;
+      if (!isChecked) cursor = await this.#store.load();
       const isCurrent =
         cursor.row.position === after && cursor.row.stream === stream && cursor.row.mark === mark;
       const hasMoved = page.next !== after || page.stream !== stream || (page.mark ?? mark) !== mark;
@@ -70,8 +72,9 @@ export class PartitionWorker {
       }
       if (this.#outage?.isLogged) scope.log.info('consuming events again', { consumer: name });
       this.#outage = undefined;
-      const restMs = nextPullMs - scope.host.clock.nowMs();
-      if (page.next - after < limits.batchMax && restMs > 0) await pause(scope.host.clock, restMs, signal);
+      // Resting as long as the page took makes batches grow with the load, and costs little when idle.
+      const restMs = Math.min(scope.host.clock.nowMs() - startMs, limits.restMsMax);
+      if (page.next - after < limits.batchMax) await pause(scope.host.clock, restMs, signal);
     }
   }
 

@@ -60,33 +60,49 @@ export class EventLog {
     return pending !== null;
   }
 
-  /** Gives positions to a batch of committed events. Returns whether more may be left. */
-  async sequence(): Promise<boolean> {
+  /** Gives positions to a batch of committed events. */
+  async sequence(): Promise<Batch> {
     const service = this.#service;
     const { clock, random } = this.#context.host;
-    const { count, ...tip } = await inTransaction(this.#context.database, async (tx) => {
-      const log = tx
-        .updateTable('holdfast_event_logs')
-        .where('service', '=', service)
-        .returning(['head', 'stamped', 'stamp']);
-      const locked = await log.set({ head: sql`head` }).executeTakeFirstOrThrow();
+    const { locked, rows, tip } = await inTransaction(this.#context.database, async (tx) => {
+      const lock = sql<Stamped & { head: number }>`UPDATE holdfast_event_logs SET head = head
+        WHERE service = ${service} RETURNING head, stamped, stamp`;
+      const locked = (await lock.execute(tx)).rows[0] ?? noLog(service);
       // The random part tells two histories apart even while the stamps are ahead of the clock.
       const least = Math.max(Math.floor(clock.wallMs()) * 1_000, locked.stamp + 1, this.#stampMax + 1);
       const stamp = least + (random.u32() % 1_000);
       // With `position = 0 ORDER BY id`, PostgreSQL may walk the primary key through all numbered events.
-      const { numAffectedRows } =
-        await sql`UPDATE holdfast_events SET position = numbered.n + ${locked.head}, stamp = ${stamp}
+      const { rows } =
+        await sql<BatchRow>`UPDATE holdfast_events SET position = numbered.n + ${locked.head}, stamp = ${stamp}
         FROM (SELECT id, row_number() OVER (ORDER BY id) AS n FROM (
           SELECT id FROM holdfast_events WHERE service = ${service} AND position <= 0
           ORDER BY position, id LIMIT ${sql.lit(limits.batchMax)}) AS pending) AS numbered
-        WHERE holdfast_events.id = numbered.id`.execute(tx);
-      const count = Number(numAffectedRows);
-      if (count === 0) return { count, ...locked };
-      const head = locked.head + count;
-      return { count, ...(await log.set({ head, stamped: head, stamp }).executeTakeFirstOrThrow()) };
+        WHERE holdfast_events.id = numbered.id
+        RETURNING position, name, key, hash, trace, created, uid, CASE
+          WHEN octet_length(payload) <= ${sql.lit(batchPayloadBytesMax)} THEN payload END AS payload`.execute(
+          tx,
+        );
+      if (rows.length === 0) return { locked, rows, tip: locked };
+      const head = locked.head + rows.length;
+      await sql`UPDATE holdfast_event_logs SET head = ${head}, stamped = ${head}, stamp = ${stamp}
+        WHERE service = ${service}`.execute(tx);
+      return { locked, rows, tip: { head, stamped: head, stamp } };
     });
     this.#adopt(tip);
-    return count === limits.batchMax;
+    const before = { head: locked.head, mark: markOf(locked) };
+    return { before, rows, mark: this.mark, isFull: rows.length === limits.batchMax };
+  }
+
+  /** Returns a consumer's page without a query, if the batch begins where the consumer is and is complete. */
+  pageOf(
+    { before, rows, mark }: Batch,
+    { stream, after, names, part, parts, ...pull }: Pull,
+  ): Page | undefined {
+    if (stream !== this.stream || after !== before.head || pull.mark !== before.mark) return undefined;
+    const wanted = rows.filter(({ name, hash }) => names.includes(name) && hash % parts === part);
+    if (wanted.some(({ payload }) => payload === null)) return undefined;
+    const events = wanted.sort((a, b) => a.position - b.position).map((row) => this.#eventOf(row as Row));
+    return { stream, mark, lost: 0, missed: 0, events, next: after + rows.length };
   }
 
   /** Whether the log still has the history that `mark` identifies. */
@@ -147,10 +163,7 @@ export class EventLog {
       .select(sql<number>`octet_length(payload)`.as('size'))
       .where('position', '<=', last)
       .execute();
-    const events = rows.map(({ uid, size: _, ...row }): StoredEvent => {
-      const id = uid ?? `${this.stream}-${row.position}`;
-      return { ...row, id, key: row.key === '' ? id : row.key.slice(1) };
-    });
+    const events = rows.map((row) => this.#eventOf(row));
     const length = rows.reduce((sum, { size }) => sum + size, 0);
     const isFull = length > limits.pageLengthMax || rows.length === limits.batchMax;
     return { events, next: (isFull ? rows.at(-1)?.position : undefined) ?? end };
@@ -180,6 +193,11 @@ export class EventLog {
     });
   }
 
+  #eventOf({ position, name, key, payload, trace, created, uid }: Row): StoredEvent {
+    const id = uid ?? `${this.stream}-${position}`;
+    return { position, name, key: key === '' ? id : key.slice(1), payload, trace, created, id };
+  }
+
   #adopt(tip: Stamped & { readonly head: number }): void {
     this.head = tip.head;
     this.mark = markOf(tip);
@@ -195,6 +213,20 @@ export class EventLog {
       .limit(limits.batchMax);
   }
 }
+
+type Row = Omit<StoredEvent, 'id'> & { readonly uid: string | null };
+type BatchRow = Omit<Row, 'payload'> & { readonly hash: number; readonly payload: string | null };
+
+/** The events that one transaction has given positions to. A large payload is left out. */
+export interface Batch {
+  readonly before: { readonly head: number; readonly mark: string };
+  readonly rows: readonly BatchRow[];
+  readonly mark: string;
+  /** Whether more events may be left. */
+  readonly isFull: boolean;
+}
+
+const batchPayloadBytesMax = Math.floor(limits.pageLengthMax / limits.batchMax);
 
 interface Stamped {
   readonly stamped: number;

@@ -3,7 +3,7 @@ import type { ServiceContext } from '../../service/index.ts';
 import type { EventType } from '../event.ts';
 import { limits } from '../limits.ts';
 import type { LogStatus, Page, Pull } from '../wire.ts';
-import { EventLog } from './log.ts';
+import { type Batch, EventLog } from './log.ts';
 import { outboxWriter } from './outbox.ts';
 import { Readers } from './readers.ts';
 
@@ -11,7 +11,8 @@ interface Waiter {
   /** The state of the log that the consumer has caught up with. */
   readonly mark: string;
   readonly head: number;
-  end(error?: unknown): void;
+  end(batch?: Batch): void;
+  fail(error: unknown): void;
 }
 
 /** Serves a service's events to long-polling consumers, and deletes those that are old and read. */
@@ -24,7 +25,10 @@ export class Producer {
   #isWatching = false;
   /** Whether this instance has committed events since it last assigned positions. */
   #hasCommitted = false;
+  /** Whether another instance has reported a commit since the log was last read. */
+  #isSignalled = false;
   #wake: (() => void) | undefined;
+  /** When events last appeared that only polling would have found. */
   #activeAtMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
@@ -43,7 +47,14 @@ export class Producer {
     this.#log = new EventLog(service, context);
     this.#names = publishes.map(({ name }) => name);
     this.#context = context;
+    const { signals } = context.database;
+    const topic = `events of ${service}`;
+    signals?.listen(topic, () => {
+      this.#isSignalled = true;
+      this.#wake?.();
+    });
     const committed = (): void => {
+      signals?.send(topic);
       this.#hasCommitted = true;
       this.#wake?.();
     };
@@ -66,7 +77,9 @@ export class Producer {
       const committed = Math.min(after, Math.max(pull.committed ?? after, trimmed));
       if (mayWait) await this.readers.record(pull, committed, trimmed);
       if (mayWait && after >= head && lost === 0 && !this.#isClosed) {
-        await this.#waitForEvents(mark, head, pull.waitMs);
+        const batch = await this.#waitForEvents(mark, head, pull.waitMs);
+        const fresh = batch && log.pageOf(batch, pull);
+        if (fresh !== undefined) return fresh;
         continue;
       }
       const page = await log.read(pull, after, head);
@@ -101,7 +114,7 @@ export class Producer {
     // Without waiting consumers, nothing else assigns positions.
     let isPending = await log.refresh();
     for (let count = 0; isPending && count < limits.scanMax; count += limits.batchMax) {
-      isPending = await log.sequence();
+      isPending = (await log.sequence()).isFull;
     }
     const nowMs = this.#context.host.clock.wallMs();
     const subscribers = (await this.readers.list()).map(async ({ consumer, position }) => {
@@ -140,43 +153,53 @@ export class Producer {
     this.#wake?.();
   }
 
-  #waitForEvents(mark: string, head: number, waitMs: number): Promise<void> {
+  #waitForEvents(mark: string, head: number, waitMs: number): Promise<Batch | undefined> {
     return new Promise((resolve, reject) => {
-      const end = (error?: unknown): void => {
+      const end = (batch?: Batch): void => {
         timer.cancel();
         this.#waiters.delete(waiter);
-        if (error === undefined) resolve();
-        else reject(error);
+        resolve(batch);
       };
-      const waiter = { mark, head, end };
+      const fail = (error: unknown): void => {
+        reject(error);
+        end();
+      };
+      const waiter = { mark, head, end, fail };
       const timer = this.#context.host.clock.setTimer(Math.min(waitMs, limits.waitMs), end);
       this.#waiters.add(waiter);
       if (!this.#isWatching) void this.#watch();
     });
   }
 
-  /**
-   * One loop serves all waiters. It wakes on a local commit, and polls for the commits of other instances.
-   */
+  /** One loop serves all waiters. It wakes on a local commit or a signal, and polls for other commits. */
   async #watch(): Promise<void> {
     const log = this.#log;
-    const { clock } = this.#context.host;
+    const {
+      host: { clock },
+      database,
+    } = this.#context;
     this.#isWatching = true;
     while (this.#waiters.size > 0) {
       const [before, hasCommitted] = [log.head, this.#hasCommitted];
+      const isListening = database.signals?.isListening() === true;
+      const isExpected = isListening && (hasCommitted || this.#isSignalled);
       this.#hasCommitted = false;
+      this.#isSignalled = false;
+      let batch: Batch | undefined;
       try {
-        if ((hasCommitted || (await log.refresh())) && (await log.sequence())) this.#hasCommitted = true;
+        if (hasCommitted || (await log.refresh())) batch = await log.sequence();
+        if (batch?.isFull) this.#hasCommitted = true;
       } catch (error) {
-        for (const waiter of this.#waiters) waiter.end(error);
+        for (const waiter of this.#waiters) waiter.fail(error);
       }
-      if (log.head > before) this.#activeAtMs = clock.nowMs();
+      if (log.head > before && !isExpected) this.#activeAtMs = clock.nowMs();
       for (const waiter of this.#waiters)
-        if (waiter.head !== log.head || waiter.mark !== log.mark) waiter.end();
-      if (this.#hasCommitted || this.#waiters.size === 0) continue;
+        if (waiter.head !== log.head || waiter.mark !== log.mark) waiter.end(batch);
+      if (this.#hasCommitted || this.#isSignalled || this.#waiters.size === 0) continue;
       const isIdle = clock.nowMs() - this.#activeAtMs > limits.idleAfterMs;
       const { promise, resolve } = Promise.withResolvers<void>();
-      const timer = clock.setTimer(isIdle ? limits.idlePollMs : limits.pollMs, resolve);
+      const idleMs = isListening ? limits.listeningPollMs : limits.idlePollMs;
+      const timer = clock.setTimer(isIdle ? idleMs : limits.pollMs, resolve);
       this.#wake = resolve;
       await promise;
       timer.cancel();

@@ -152,9 +152,19 @@ export class Coordinator {
     const input = await storable(schema, given, `The input of ${name}`);
     const nowMs = Math.floor(host.clock.wallMs());
     const record: TransactionRecord = {
-      ...{ id: newId(host), name, kind, input, startedBy, traceparent: currentTraceparent() },
-      ...{ createdMs: nowMs, updatedMs: nowMs, dueMs: nowMs },
-      ...{ version: 1, epoch: 0, isLeased: false, failures: 0 },
+      id: newId(host),
+      name,
+      kind,
+      input,
+      startedBy,
+      traceparent: currentTraceparent(),
+      createdMs: nowMs,
+      updatedMs: nowMs,
+      dueMs: nowMs,
+      version: 1,
+      epoch: 0,
+      isLeased: false,
+      failures: 0,
       steps: steps.map(({ name, kind, pivot }) => ({
         name,
         kind,

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { CompiledQuery, type Kysely } from 'kysely';
 import type { Host } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
@@ -200,4 +200,4 @@ function columnsOf(record: TransactionRecord): unknown[] {
 
 /** The stored form of an idempotency key. */
 export const hashKey = (name: string, key: string): string =>
-  createHash('sha256').update(`${name}\n${key}`).digest('base64url');
+  hash('sha256', `${name}\n${key}`, 'base64url');

@@ -1,5 +1,5 @@
 /** Updates a transaction record with what only this program's definition of the transaction knows. */
-import { decodeOutput } from '../../../foundation/schema/index.ts';
+import { decodeOutput, toJson } from '../../../foundation/schema/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { currentStep, resume as resumeSaga, settle } from '../core/saga.ts';
@@ -55,7 +55,7 @@ export function skipExcluded(draft: TransactionRecord, nowMs: number, plan: Plan
     const defined = stepNamed(definition, step?.name);
     if (step?.attempts !== 1 || defined?.when === undefined || (definition && hasDates(definition))) return;
     try {
-      const values = { input: structuredClone(draft.input), results: storedResults(draft) };
+      const values = { input: copyOf(draft.input), results: storedResults(draft) };
       if (defined.when(contextWith(plan, draft, step.name, values))) return;
     } catch {
       // The attempt evaluates the condition again, and records the error.
@@ -67,7 +67,7 @@ export function skipExcluded(draft: TransactionRecord, nowMs: number, plan: Plan
 
 /** The context of a step's functions. */
 export async function contextOf(plan: Plan, record: TransactionRecord, step: string): Promise<StepValues> {
-  const input = await decodeOutput(plan.definition?.schema, structuredClone(record.input));
+  const input = await decodeOutput(plan.definition?.schema, copyOf(record.input));
   return contextWith(plan, record, step, { input, results: await resultsOf(plan.definition, record) });
 }
 
@@ -92,17 +92,18 @@ function contextWith(
   { context }: Plan,
   { id }: TransactionRecord,
   step: string,
-  values: StepValues,
+  { input, results }: StepValues,
 ): StepValues {
-  const keys = { transactionId: id, stepKey: `${id}:${step}` };
-  return { ...context, ...values, ...keys };
+  const given = { ...context, input, results, transactionId: id, stepKey: `${id}:${step}` };
+  return given;
 }
 
-/** Copies, so that a step that modifies them does not change what is stored. */
+/** A step that modifies its input or a result must not change what is stored. */
+const copyOf = (json: unknown): unknown => (json === undefined ? undefined : toJson(json).json);
+
 function storedResults({ steps }: TransactionRecord): Record<string, unknown> {
   const results = {};
-  for (const { name, result, lost } of steps)
-    defineResult(results, name, { result: structuredClone(result), lost });
+  for (const { name, result, lost } of steps) defineResult(results, name, { result: copyOf(result), lost });
   return results;
 }
 

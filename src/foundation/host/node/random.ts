@@ -25,7 +25,13 @@ export class NodeRandom implements Random {
   }
 
   bytes(count: number): Uint8Array {
-    return randomFillSync(new Uint8Array(count));
+    if (count > batchBytes) return randomFillSync(new Uint8Array(count));
+    if (this.#used + count > batchBytes) this.#refill();
+    const start = this.#used;
+    this.#used += count;
+    const bytes = this.#batch.slice(start, this.#used);
+    this.#batch.fill(0, start, this.#used);
+    return bytes;
   }
 
   #refill(): void {

@@ -1,7 +1,8 @@
 import { Kysely, sql, type Transaction } from 'kysely';
 import { after } from '../../../foundation/host/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
-import { type DialectOptions, dialectOf } from '../dialect.ts';
+import type { ConnectionOptions } from '../connection.ts';
+import { propsOf } from '../dialect.ts';
 import { DatabaseUnavailable, ForeignKeysEnforced } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { withRetries } from '../retry.ts';
@@ -26,11 +27,11 @@ const concurrentIndex = new RegExp(
 
 /** Applies the migrations of one owner, each in a transaction of its own. */
 export class Migrator {
-  readonly #options: DialectOptions;
+  readonly #options: ConnectionOptions;
   readonly #owner: string;
   readonly #steps: readonly Step[];
 
-  constructor(options: DialectOptions, owner: string, migrations: Migrations) {
+  constructor(options: ConnectionOptions, owner: string, migrations: Migrations) {
     this.#options = options;
     this.#owner = owner;
     this.#steps = stepsOf(owner, migrations);
@@ -99,7 +100,7 @@ export class Migrator {
   async #applyOnce(step: Step): Promise<void> {
     const { host, engine, telemetry } = this.#options;
     const isOutside = step.transaction === false && engine.system === 'postgresql';
-    const applyAs = (kind: DialectOptions['kind']) => {
+    const applyAs = (kind: ConnectionOptions['kind']) => {
       const builder = this.#db(kind, typeof step.up === 'function').transaction();
       const attempt = () => builder.execute((tx) => this.#apply(step, tx, isOutside));
       return withRetries(host, attempt, telemetry.countRetry);
@@ -154,8 +155,8 @@ export class Migrator {
   }
 
   /** Only a migration written as a function needs the catalog, which is costly to read after each change. */
-  #db(kind?: DialectOptions['kind'], usesCatalog = false): Kysely<AnyTables> {
-    return new Kysely({ dialect: dialectOf({ ...this.#options, kind, skipsCatalog: !usesCatalog }) });
+  #db(kind?: ConnectionOptions['kind'], usesCatalog = false): Kysely<AnyTables> {
+    return new Kysely(propsOf({ ...this.#options, kind, skipsCatalog: !usesCatalog }));
   }
 }
 

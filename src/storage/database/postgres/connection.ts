@@ -1,14 +1,10 @@
-import pg from 'pg';
+import type pg from 'pg';
 import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import type { Statement } from '../engine.ts';
 import { limits } from '../limits.ts';
-import { type Opening, OpeningQuery } from './opening-query.ts';
-
-/** DATE, TIMESTAMP, TIMESTAMPTZ and INTERVAL, their arrays, and NUMERIC[]: Drizzle parses their text. */
-const unparsedTypes: ReadonlySet<number> = new Set([1082, 1114, 1184, 1186, 1182, 1115, 1185, 1187, 1231]);
-const rawTypes = {
-  getTypeParser: (oid: number): unknown => (unparsedTypes.has(oid) ? String : pg.types.getTypeParser(oid)),
-};
+import { markOutdated } from './errors.ts';
+import { PreparedStatements } from './prepared.ts';
+import { type QueryOptions, StatementQuery } from './query.ts';
 
 /** A pooled connection. Statements are pipelined: each is sent without waiting for earlier responses. */
 export class PostgresConnection {
@@ -16,11 +12,15 @@ export class PostgresConnection {
   replayedLsn = -1n;
   /** Why the connection broke. */
   failure: Error | undefined;
+  /** Whether a pooler or a proxy is in between, so that the next statement may reach another session. */
+  isProxied = true;
+  isListening = false;
   readonly #client: pg.PoolClient & pg.Client;
   readonly #clock: Clock;
   readonly #timeoutMs: number;
-  #sent = 0;
-  #isWaiting = false;
+  /** Undefined if statements are sent without a name. */
+  #statements: PreparedStatements | undefined;
+  #inFlight = 0;
   #responseDueMs = 0;
   /** One timer for all statements, which is cheaper than `pg`'s timer for each. */
   #watchdog: Timer | undefined;
@@ -36,33 +36,57 @@ export class PostgresConnection {
     client.once('end', () => this.#watchdog?.cancel());
   }
 
-  /** Runs exactly one statement. It has no name, since named statements break behind a pooler. */
-  query(
-    { sql, parameters, rawRows }: Statement,
-    timeoutMs = this.#timeoutMs,
-    opening?: Opening,
-  ): Promise<pg.QueryResult> {
-    if (rawRows !== undefined) {
-      const rowMode = rawRows === 'arrays' ? 'array' : undefined;
-      const raw = { text: sql, queryMode: 'extended', rowMode, types: rawTypes };
-      return this.#send(raw, parameters, timeoutMs, opening);
-    }
-    if (opening !== undefined) return this.#send(sql, parameters, timeoutMs, opening);
-    // Without parameters `pg` would use the simple protocol, which accepts several statements.
-    const query = parameters.length > 0 ? sql : { text: sql, queryMode: 'extended' };
-    return this.#send(query, parameters, timeoutMs);
+  /** Applies the settings of a new connection. */
+  async open(settings: string, mayPrepare: boolean): Promise<void> {
+    const sql = `${settings}; SELECT pg_backend_pid() AS pid`;
+    const { pid } = await this.command<{ pid: number }>(sql, limits.connectTimeoutMs);
+    // A pooler gives the client a process id other than the server's.
+    this.isProxied = pid !== this.#pid;
+    if (mayPrepare && !this.isProxied) this.#statements = new PreparedStatements(this.#clock);
+  }
+
+  /** Runs exactly one statement. */
+  query(statement: Statement, options: QueryOptions = {}): Promise<StatementQuery> {
+    const { timeoutMs = this.#timeoutMs, opening, isRetried } = options;
+    return new Promise((resolve, reject) => {
+      const query = new StatementQuery(statement, opening, isRetried ? this.#statements : undefined);
+      this.#send(query, timeoutMs, (error) => {
+        if (error === null) {
+          query.succeeded();
+          return query.rowError === undefined ? resolve(query) : reject(query.rowError);
+        }
+        if (query.isReused) markOutdated(error);
+        query.failed();
+        reject(error);
+      });
+    });
   }
 
   /** Runs statements without parameters, and returns the first row of the last. */
-  async command<Row>(text: string, timeoutMs = this.#timeoutMs): Promise<Row> {
-    const result = await this.#send(text, [], timeoutMs);
-    return (Array.isArray(result) ? result.at(-1) : result).rows[0];
+  command<Row>(text: string, timeoutMs = this.#timeoutMs): Promise<Row> {
+    return new Promise((resolve, reject) => {
+      this.#send(text, timeoutMs, (error, result) => {
+        if (error === null) resolve((Array.isArray(result) ? result.at(-1) : result).rows[0]);
+        else reject(error);
+      });
+    });
   }
 
-  /** Detects a pooler or a proxy, which gives the client a process id other than the server's. */
-  async isProxied(): Promise<boolean> {
-    const { pid } = await this.command<{ pid: number }>('SELECT pg_backend_pid() AS pid');
-    return pid !== (this.#client as { processID?: number }).processID;
+  /** Sends the statements that `send` issues in one write. */
+  together(send: () => void): void {
+    const { stream } = this.#client.connection;
+    stream.cork();
+    send();
+    stream.uncork();
+  }
+
+  /** Passes on the payloads that other sessions send to `channel`, for as long as the connection lasts. */
+  async listen(channel: string, receive: (payload: string) => void): Promise<void> {
+    await this.command(`LISTEN ${channel}`, limits.connectTimeoutMs);
+    this.#client.on('notification', ({ processId, payload = '' }) => {
+      if (processId !== this.#pid) receive(payload);
+    });
+    this.isListening = true;
   }
 
   /** Returns the connection to its pool, or closes it if it is broken or its state is unknown. */
@@ -76,36 +100,30 @@ export class PostgresConnection {
     this.#client.connection.stream.destroy(error);
   }
 
+  get #pid(): number | undefined {
+    return (this.#client as { processID?: number }).processID;
+  }
+
   #send(
-    query: string | object,
-    parameters: readonly unknown[],
+    query: string | StatementQuery,
     timeoutMs: number,
-    opening?: Opening,
-  ): Promise<pg.QueryResult> {
-    if (this.failure !== undefined) return Promise.reject(this.failure);
-    this.#isWaiting = true;
-    const number = ++this.#sent;
+    done: (error: Error | null, result: pg.QueryResult) => void,
+  ): void {
+    if (this.failure !== undefined) throw this.failure;
+    this.#inFlight += 1;
     this.#responseDueMs = this.#clock.nowMs() + timeoutMs;
     if (this.#watchdog === undefined) this.#watch();
-    return new Promise((resolve, reject) => {
-      const callback = (error: Error | null, result: pg.QueryResult): void => {
-        // Responses come in order.
-        if (number === this.#sent) this.#isWaiting = false;
-        if (error) reject(error);
-        else resolve(result);
-      };
-      if (opening === undefined) this.#client.query(query as string, parameters as unknown[], callback);
-      else {
-        const config = typeof query === 'string' ? { text: query } : query;
-        this.#client.query(new OpeningQuery(opening, { ...config, values: parameters, callback }));
-      }
+    this.#client.query(query as string, (error, result) => {
+      // The server begins with the next statement only now.
+      if (--this.#inFlight > 0) this.#responseDueMs = this.#clock.nowMs() + timeoutMs;
+      done(error, result);
     });
   }
 
   #watch(): void {
     this.#watchdog = this.#clock.setTimer(limits.watchdogMs, () => {
       this.#watchdog = undefined;
-      if (!this.#isWaiting) return;
+      if (this.#inFlight === 0) return;
       if (this.#clock.nowMs() < this.#responseDueMs) this.#watch();
       else this.abort(new Error('Connection terminated: the server did not respond in time'));
     });

@@ -10,6 +10,8 @@ import { failureOf } from './errors.ts';
 import { type Tenant, wasSchemaIgnored } from './ignored-schema.ts';
 import { Replicas } from './replicas.ts';
 import type { Server } from './server.ts';
+import { SharedReads } from './shared-reads.ts';
+import { PostgresSignals } from './signals.ts';
 import { begin } from './transaction.ts';
 import { schemaIn } from './url.ts';
 
@@ -62,7 +64,8 @@ async function connect(url: string, options: ClusterOptions, warn: Warn): Promis
 async function checkSchemaSetting(server: Server, warn: Warn): Promise<void> {
   if (server.settings.schema === undefined) return;
   const connection = await server.acquire();
-  if (!(await connection.isProxied().finally(() => connection.release()))) return;
+  connection.release();
+  if (!connection.isProxied) return;
   warn(
     'In DATABASE_URL, schema is not supported behind a pooler in transaction mode: ' +
       'if this one is, set search_path on the database user instead.',
@@ -72,23 +75,27 @@ async function checkSchemaSetting(server: Server, warn: Warn): Promise<void> {
 class PostgresEngine implements Engine {
   readonly system = 'postgresql';
   readonly schema: string | undefined;
+  readonly signals: PostgresSignals;
   readonly #cluster: Cluster;
   readonly #clock: Clock;
   readonly #replicas: Replicas;
+  readonly #reads: SharedReads;
 
   constructor(cluster: Cluster, clock: Clock) {
     this.schema = cluster.servers[0]?.settings.schema;
     this.#cluster = cluster;
     this.#clock = clock;
     this.#replicas = new Replicas(cluster, clock);
+    this.#reads = new SharedReads(clock);
+    this.signals = new PostgresSignals(cluster, clock);
   }
 
   async read(statement: Statement, stalenessMsMax?: number): Promise<Result> {
     const replica = stalenessMsMax === undefined ? undefined : await this.#replicas.choose(stalenessMsMax);
-    const server = replica?.server ?? this.#cluster.primary('read');
-    const connection = replica?.connection ?? (await server.acquire());
+    if (replica === undefined) return await this.#reads.read(this.#cluster.primary('read'), statement);
+    const { server, connection } = replica;
     try {
-      const result = await server.query(connection, statement);
+      const result = await server.query(connection, statement, { isRetried: true });
       connection.release();
       return result;
     } catch (error) {
@@ -96,7 +103,7 @@ class PostgresEngine implements Engine {
       connection.release(failure === 'connection');
       // On a replica, a conflict is with WAL recovery, which would cancel a retry there as well.
       const isServerAtFault = failure === 'connection' || failure === 'conflict';
-      if (replica !== undefined && isServerAtFault) this.#replicas.skip(server, 'failure');
+      if (isServerAtFault) this.#replicas.skip(server, 'failure');
       throw server.translate(error, { isWrite: false });
     }
   }
@@ -144,6 +151,7 @@ class PostgresEngine implements Engine {
   }
 
   close(): Promise<void> {
+    this.signals.close();
     return this.#cluster.close();
   }
 }

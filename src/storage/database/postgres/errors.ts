@@ -1,6 +1,6 @@
 /**
  * Why a statement failed, by its SQLSTATE (PostgreSQL manual, appendix A).
- * - `conflict`: the transaction lost against another and was rolled back.
+ * - `conflict`: the transaction lost against another, or against a schema change, and was rolled back.
  * - `read-only`: the server refuses writes.
  * - `connection`: the connection is lost, so the response may be too.
  * - `refused`: the server is out of time or resources, and an immediate retry would make that worse.
@@ -13,13 +13,25 @@ export function failureOf(error: unknown): Failure {
   // A five-letter code does not prove that the error has a SQLSTATE: EPIPE has five letters too.
   if (!('severity' in error && 'code' in error)) return isNetworkError(error) ? 'connection' : 'statement';
   const code = String(error.code);
-  if (code === '40001' || code === '40P01') return 'conflict';
+  if (code === '40001' || code === '40P01' || isOutdated(error)) return 'conflict';
   if (code === '25006') return 'read-only';
   // A wrong number of parameters is a protocol violation too, but does not end the session.
   if (code === '08P01' && error.severity === 'ERROR') return 'statement';
   if (/^(08|40003|53300|57P)/.test(code)) return 'connection';
   return /^(25P03|28|3D|53|55P03|57|58)/.test(code) ? 'refused' : 'statement';
 }
+
+const outdated = new WeakSet<Error>();
+
+/**
+ * Takes the error of a prepared statement that has succeeded before. If its result type has changed, its name
+ * is unknown, or it is invalid (class 42 but for privileges), it may succeed when it is parsed again.
+ */
+export function markOutdated(error: Error): void {
+  if (/^(0A000|26000|42(?!501))/.test(String((error as { code?: unknown }).code))) outdated.add(error);
+}
+
+export const isOutdated = (error: unknown): boolean => outdated.has(error as Error);
 
 /** `pg` gives its own errors no codes. */
 const isNetworkError = (error: Error): boolean =>

@@ -2,7 +2,7 @@ import pg from 'pg';
 import type { Clock } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
 import { quoteIdentifier } from '../sql-text.ts';
-import { parseNumber } from '../values/results.ts';
+import { parserOf } from './columns.ts';
 import { PostgresConnection } from './connection.ts';
 import { demandsTls, explainTls, lacksTls, type UrlSettings } from './url.ts';
 
@@ -35,13 +35,13 @@ export class ConnectionPool {
       pipeline: true,
       max: poolSize,
       connectionTimeoutMillis: url.connectTimeoutMs || limits.connectTimeoutMs,
-      types: { getTypeParser },
+      types: { getTypeParser: parserOf },
       onConnect: async (client) => {
         const timeoutMs = statementTimeoutMs + limits.responseGraceMs;
         const connection = new PostgresConnection(client, clock, timeoutMs);
         this.#connections.set(client, connection);
         client.once('end', () => this.#connections.delete(client));
-        await connection.command(settings, limits.connectTimeoutMs);
+        await connection.open(settings, url.mayPrepare);
       },
     });
     // The pool discards an idle connection that breaks.
@@ -79,13 +79,3 @@ export class ConnectionPool {
     }
   }
 }
-
-const { INT8, DATE, TEXT } = pg.types.builtins;
-const [dateArray, textArray] = [1182, 1009];
-
-/** BIGINT and COUNT(*) are numbers, as on SQLite. A DATE stays text: a `Date` would have a time zone. */
-const getTypeParser = ((oid: number, format: 'text') => {
-  if (oid === INT8) return parseNumber;
-  if (oid === DATE) return pg.types.getTypeParser(TEXT, format);
-  return pg.types.getTypeParser(oid === dateArray ? (textArray as number) : oid, format);
-}) as typeof pg.types.getTypeParser;

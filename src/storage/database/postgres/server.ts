@@ -5,9 +5,9 @@ import { limits } from '../limits.ts';
 import type { ServerAddress } from '../place.ts';
 import type { PostgresConnection } from './connection.ts';
 import type { Position } from './core/positions.ts';
-import { failureOf } from './errors.ts';
-import type { Opening } from './opening-query.ts';
+import { failureOf, isOutdated } from './errors.ts';
 import { ConnectionPool, type PoolOptions } from './pool.ts';
+import type { QueryOptions } from './query.ts';
 import { settingsOf, type UrlSettings } from './url.ts';
 
 /** The result of a health check. */
@@ -48,8 +48,6 @@ const healthSql = `SELECT
 
 const positionSql = `SELECT ${primaryLsnSql} AS lsn, ${primaryTimelineSql} AS timeline_id`;
 
-const numericType = 1700;
-
 interface HealthRow extends Pick<Health, 'mode' | 'epoch'> {
   readonly lsn: string;
   readonly timeline_id: number;
@@ -69,6 +67,7 @@ export class Server {
   readonly #pool: ConnectionPool;
   /** One connection of its own, so that health checks do not queue behind slow statements. */
   readonly #control: ConnectionPool;
+  #unpreparedUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor({ name, url }: ServerAddress, options: PoolOptions) {
     this.name = name;
@@ -121,25 +120,40 @@ export class Server {
     return this.#pool.acquire().catch(throwTransient);
   }
 
+  /** Lends `work` the connection of the health checks, which lasts as long as the server responds. */
+  async withControlConnection<T>(work: (connection: PostgresConnection) => Promise<T>): Promise<T> {
+    const connection = await this.#control.acquire();
+    try {
+      const value = await work(connection);
+      connection.release();
+      return value;
+    } catch (error) {
+      connection.release(true);
+      throw error;
+    }
+  }
+
   /** Runs a statement, and rejects with the error of `pg`. */
   async query(
     connection: PostgresConnection,
     statement: Statement,
-    timeoutMs?: number,
-    opening?: Opening,
+    options?: QueryOptions,
   ): Promise<Result> {
-    const { rows, rowCount, command, fields } = await connection.query(statement, timeoutMs, opening);
-    const computed = fields
-      .filter(({ dataTypeID, tableID }) => dataTypeID === numericType && tableID === 0)
-      .map(({ name }) => name);
-    if (command === 'SELECT' || rowCount === null) return { rows, computed, server: this.name };
-    return { rows, computed, numAffectedRows: BigInt(rowCount), server: this.name };
+    const isPaused = this.#clock.nowMs() < this.#unpreparedUntilMs;
+    const own = isPaused ? { ...options, isRetried: false } : options;
+    const { received: rows, columns, tag } = await connection.query(statement, own);
+    const result = { rows, computed: columns.computed, server: this.name };
+    if (tag.startsWith('SELECT')) return result;
+    if (/^(ALTER|DROP)/.test(tag)) this.#pausePreparing();
+    const count = /\d+$/.exec(tag)?.[0];
+    return count === undefined ? result : { ...result, numAffectedRows: BigInt(count) };
   }
 
   /** Converts an error of `pg`, for an operation that is known to have had no effect. */
   translate(error: unknown, { isWrite }: { readonly isWrite: boolean }): unknown {
     const failure = failureOf(error);
     if (failure === 'statement' || (failure === 'read-only' && !isWrite)) return error;
+    if (isOutdated(error)) this.#pausePreparing();
     // The next health check must see what a new session sees.
     if (failure === 'read-only') this.#control.reset();
     return new DatabaseUnavailable(error, { isTransient: failure !== 'refused' });
@@ -158,15 +172,19 @@ export class Server {
     timer.cancel();
   }
 
+  /** After a schema change, statements are sent without a name until all prepared ones have expired. */
+  #pausePreparing(): void {
+    this.#unpreparedUntilMs = this.#clock.nowMs() + limits.preparedMs;
+  }
+
   async #query<Row>(sql: string, isRetry = false): Promise<Row> {
-    const connection = await this.#control.acquire();
-    const startMs = this.#clock.nowMs();
+    let startMs = Number.NEGATIVE_INFINITY;
     try {
-      const row = await connection.command<Row>(sql, limits.connectTimeoutMs);
-      connection.release();
-      return row;
+      return await this.withControlConnection((connection) => {
+        startMs = this.#clock.nowMs();
+        return connection.command<Row>(sql, limits.connectTimeoutMs);
+      });
     } catch (error) {
-      connection.release(true);
       // One closed connection does not mean that the server is down.
       const hasTimedOut = this.#clock.nowMs() - startMs >= limits.connectTimeoutMs / 2;
       if (isRetry || hasTimedOut) throw error;

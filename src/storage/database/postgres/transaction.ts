@@ -6,7 +6,7 @@ import { retryDeadlineMs } from '../retry.ts';
 import type { Cluster } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
 import { failureOf } from './errors.ts';
-import type { Opening } from './opening-query.ts';
+import type { Opening } from './query.ts';
 import { epochSql, type Server } from './server.ts';
 
 /** The advisory lock of exclusive transactions. It must not change: earlier releases take it too. */
@@ -61,6 +61,7 @@ class PostgresTransaction implements Session {
   readonly #parts: Parts;
   readonly #isWrite: boolean;
   readonly #timeoutMs: number | undefined;
+  readonly #isRetried: boolean | undefined;
   /** Until the first statement is sent, the transaction has not begun on the server. */
   #opening: Opening | undefined;
   #firstStatement: Promise<unknown> | undefined;
@@ -73,6 +74,7 @@ class PostgresTransaction implements Session {
     this.#parts = parts;
     this.#isWrite = options.accessMode !== 'read only';
     this.#timeoutMs = options.kind?.startsWith('migration') ? limits.migrationMsMax : undefined;
+    this.#isRetried = options.isRetried;
     if (options.kind === undefined) this.#opening = openingOf(options);
   }
 
@@ -88,7 +90,10 @@ class PostgresTransaction implements Session {
       await this.#firstStatement;
       // Without a transaction, the statement would commit on its own.
       if (this.#beginFailure !== undefined) throw this.#beginFailure;
-      return await server.query(connection, statement, this.#timeoutMs);
+      return await server.query(connection, statement, {
+        timeoutMs: this.#timeoutMs,
+        isRetried: this.#isRetried,
+      });
     } catch (error) {
       const failure = failureOf(error);
       this.#isBroken ||= failure === 'connection' || failure === 'read-only';
@@ -134,7 +139,7 @@ class PostgresTransaction implements Session {
     const { server, connection } = this.#parts;
     this.#opening = undefined;
     const result = server
-      .query(connection, statement, this.#timeoutMs, opening)
+      .query(connection, statement, { opening, isRetried: this.#isRetried })
       .catch((error: Error) => {
         if (opening.completed === opening.commands.length) throw error;
         this.#beginFailure = beginError(error) as Error;
@@ -173,9 +178,14 @@ class PostgresTransaction implements Session {
     const sql = `SELECT CASE WHEN ${epochSql} = $1 THEN pg_xact_status($2) END AS status,
       pg_logical_emit_message(true, 'holdfast', '')`;
     try {
-      const { rows } = await connection.query({ sql, parameters: [epoch, id] }, limits.connectTimeoutMs);
+      const { received } = await connection.query(
+        { sql, parameters: [epoch, id] },
+        { timeoutMs: limits.connectTimeoutMs },
+      );
       connection.release();
-      return rows[0].status ?? 'unknown';
+      return (
+        (received[0] as { status: 'committed' | 'aborted' | 'in progress' | null }).status ?? 'unknown'
+      );
     } catch (error) {
       connection.release(true);
       throw error;

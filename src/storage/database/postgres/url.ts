@@ -8,6 +8,8 @@ export interface UrlSettings {
   readonly poolSize: number | undefined;
   readonly connectTimeoutMs: number | undefined;
   readonly usesChannelBinding: boolean;
+  /** Whether named prepared statements may be used. */
+  readonly mayPrepare: boolean;
   /** Whether the URL leaves it to the server to demand TLS. */
   readonly isTlsOpen: boolean;
   /** What to connect to if the server offers no TLS, where the URL allows that. */
@@ -67,6 +69,7 @@ export function settingsOf(text: string, ignoresSchema = false): UrlSettings {
     poolSize: numberOf('connection_limit'),
     connectTimeoutMs: seconds === undefined ? undefined : seconds * 1_000,
     usesChannelBinding: /^(prefer|require)$/.test(given.get('channel_binding') ?? ''),
+    mayPrepare: given.get('pgbouncer') !== 'true' && given.get('statement_cache_size') !== '0',
     isTlsOpen: ![...kept.keys()].some((name) => name.startsWith('ssl')) && !process.env.PGSSLMODE,
     ignored: [...given.keys()].filter((name) => !passed.has(name) && !isUnderstood(name)),
   };

@@ -140,7 +140,8 @@ class SqliteEngine implements Engine {
   }
 
   #write(statement: Statement): Result {
-    if (/^(ALTER|DROP)$/.test(operationOf(statement.sql).name)) this.#checks?.remove();
+    const { name } = operationOf(statement.sql);
+    if (name === 'ALTER' || name === 'DROP') this.#checks?.remove();
     return { ...this.#writer.query(statement), server: this.#name };
   }
 

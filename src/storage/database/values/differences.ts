@@ -1,7 +1,7 @@
 import { isDate } from 'node:util/types';
 import type { Result, Statement } from '../engine.ts';
 import { limits } from '../limits.ts';
-import { mapSql, outlineOf } from '../sql-text.ts';
+import { mapSql, outlineOf, shapeOf } from '../sql-text.ts';
 import type { Warn } from '../warnings.ts';
 import type { Catalog, Column } from './catalog.ts';
 import { isTimestampText, placeholders } from './types.ts';
@@ -50,7 +50,7 @@ export class Differences {
   readonly #catalog: Catalog;
   readonly #warn: Warn;
   /** How often each statement has been checked. The checks are for development, and must stay cheap. */
-  readonly #checks = new Map<string, number>();
+  readonly #checks = new Map<string, { count: number }>();
 
   constructor(catalog: Catalog, warn: Warn) {
     this.#catalog = catalog;
@@ -59,12 +59,9 @@ export class Differences {
 
   check({ sql, parameters }: Statement, result: Result): void {
     if (sql.length > limits.checkedStatementLengthMax) return;
-    const count = this.#checks.get(sql) ?? 0;
-    if (count >= limits.checksPerStatementMax || this.#checks.size >= limits.checkedStatementsMax) return;
-    // The platform's own statements are tested on both databases.
-    const isOwn = /\b(from|into|update|table|exists|on) "?holdfast_/i.test(sql);
-    this.#checks.set(sql, isOwn ? limits.checksPerStatementMax : count + 1);
-    if (isOwn) return;
+    const checks = this.#checks.get(sql) ?? this.#checksOf(sql);
+    if (checks.count >= limits.checksPerStatementMax) return;
+    const count = checks.count++;
     const outline = outlineOf(sql);
     const rows = result.rows.slice(0, limits.checkedRowsMax) as Record<string, unknown>[];
     const columns = this.#catalog.namedIn(outline);
@@ -79,6 +76,18 @@ export class Differences {
       found.push('This file comes from an earlier release, and divides parameters as floats: CAST them.');
     }
     for (const text of found) this.#warn(text, sql);
+  }
+
+  /** Statements that differ only in the length of a list share one count. */
+  #checksOf(sql: string): { count: number } {
+    const done = { count: limits.checksPerStatementMax };
+    if (this.#checks.size >= limits.checkedStatementsMax) return done;
+    // The platform's own statements are tested on both databases.
+    const isOwn = /\b(from|into|update|table|exists|on) "?holdfast_/i.test(sql);
+    const shape = isOwn ? sql : shapeOf(sql);
+    const checks = this.#checks.get(shape) ?? (isOwn ? done : { count: 0 });
+    this.#checks.set(shape, checks).set(sql, checks);
+    return checks;
   }
 
   /** PostgreSQL converts a parameter to the type of the column beside it. SQLite takes it as it is. */

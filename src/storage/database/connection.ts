@@ -1,0 +1,180 @@
+import type { DatabaseConnection, QueryResult } from 'kysely';
+import { HoldfastError, must } from '../../foundation/std/index.ts';
+import type { BeginOptions, Engine, Result, Session, Statement } from './engine.ts';
+import { type Operation, operationOf } from './operation.ts';
+import { type DatabaseHost, withRetries } from './retry.ts';
+import type { DatabaseTelemetry } from './telemetry.ts';
+import type { Catalog } from './values/catalog.ts';
+import type { Differences } from './values/differences.ts';
+import { bindParameters } from './values/parameters.ts';
+import { convertComputed } from './values/results.ts';
+import type { Warn } from './warnings.ts';
+
+export interface ConnectionOptions extends Pick<BeginOptions, 'kind'> {
+  readonly engine: Engine;
+  readonly host: DatabaseHost;
+  readonly telemetry: DatabaseTelemetry;
+  readonly catalog: Catalog;
+  readonly loadCatalog: () => Promise<void>;
+  /** The caller reads the catalog itself once it has changed the schema. */
+  readonly skipsCatalog?: boolean | undefined;
+  /** Warns of differences from PostgreSQL. Set only on SQLite. */
+  readonly differences: Differences | undefined;
+  readonly warn: Warn;
+  /** If set, only reads are accepted, and they may go to replicas. */
+  readonly stalenessMsMax?: number | undefined;
+}
+
+/** Holds a real connection only during a transaction, so that a retry can go to another server. */
+export class Connection implements DatabaseConnection {
+  readonly #options: ConnectionOptions;
+  #session: Session | undefined;
+  /** Set once a transaction accepts no more statements. */
+  #end: 'committed' | 'rolled back' | undefined;
+  /** The transaction's last statement, until it has finished. Its statements run one after the other. */
+  #last: Promise<unknown> | undefined;
+  /** A failed statement fails the whole transaction on both engines, even if the caller catches it. */
+  #failure: unknown;
+  /** The catalog to restore if a transaction that changed the schema does not commit. */
+  #tablesBefore: Catalog['tables'] | undefined;
+
+  constructor(options: ConnectionOptions) {
+    this.#options = options;
+  }
+
+  executeQuery<R>(statement: Statement): Promise<QueryResult<R>> {
+    if (this.#end !== undefined) return Promise.reject(new Error(`Transaction is already ${this.#end}`));
+    const { host, telemetry } = this.#options;
+    const operation = operationOf(statement.sql);
+    const session = this.#session;
+    const run = (): Promise<Result> =>
+      session === undefined
+        ? withRetries(host, () => this.#standalone(statement, operation), telemetry.countRetry)
+        : this.#inTransaction(session, statement, operation);
+    const measured = () => telemetry.measure(operation, statement, run) as Promise<QueryResult<R>>;
+    if (session === undefined) return measured();
+    const result = this.#last === undefined ? measured() : this.#last.then(measured);
+    const finished = (): void => {
+      if (this.#last === last) this.#last = undefined;
+    };
+    const last = result.then(finished, finished);
+    this.#last = last;
+    // A promise of its own, so that a rejection that the caller ignores is still reported.
+    return result.then();
+  }
+
+  streamQuery(): never {
+    throw new HoldfastError(
+      'unimplemented',
+      'Results cannot be streamed: read them in pages with limit().',
+    );
+  }
+
+  async begin(settings: Omit<BeginOptions, 'kind'>): Promise<void> {
+    const { engine, kind, catalog, skipsCatalog } = this.#options;
+    // PostgreSQL's name for snapshot isolation.
+    const isolationLevel =
+      settings.isolationLevel === 'snapshot' ? 'repeatable read' : settings.isolationLevel;
+    const session = await engine.begin({ ...settings, ...(isolationLevel && { isolationLevel }), kind });
+    this.#session = session;
+    if (skipsCatalog || (kind !== 'migration' && kind !== 'rebuild')) return;
+    // Another instance may have applied the previous migration.
+    await catalog
+      .load((statement) => session.query(statement))
+      .catch(async (error: unknown) => {
+        await this.rollback();
+        throw error;
+      });
+  }
+
+  async commit(): Promise<void> {
+    this.#end = 'committed';
+    if (this.#last !== undefined) await this.#last;
+    if (this.#failure !== undefined) {
+      await this.rollback();
+      throw this.#failure;
+    }
+    const session = must(this.#session, 'a transaction to commit');
+    this.#session = undefined;
+    await this.#options.telemetry.measure(...commit, () => session.commit() as Promise<undefined>);
+    this.#tablesBefore = undefined;
+  }
+
+  async rollback(): Promise<void> {
+    this.#end = 'rolled back';
+    if (this.#last !== undefined) await this.#last;
+    const session = this.#session;
+    this.#session = undefined;
+    if (this.#tablesBefore !== undefined) this.#options.catalog.tables = this.#tablesBefore;
+    await session?.rollback();
+  }
+
+  async #inTransaction(session: Session, statement: Statement, { name }: Operation): Promise<Result> {
+    // A rollback to a savepoint makes the transaction usable again.
+    if (this.#failure !== undefined && name !== 'ROLLBACK') throw this.#failure;
+    try {
+      const result = await this.#send(statement, (bound) => session.query(bound));
+      if (changesSchema(name) && !this.#options.skipsCatalog) {
+        this.#tablesBefore ??= this.#options.catalog.tables;
+        await this.#options.catalog.load((select) => session.query(select));
+      }
+      this.#failure = undefined;
+      return result;
+    } catch (error) {
+      this.#failure = error;
+      throw error;
+    }
+  }
+
+  async #standalone(statement: Statement, { name, kind }: Operation): Promise<Result> {
+    const { engine, telemetry, stalenessMsMax } = this.#options;
+    if (this.#options.kind === 'migration lock') {
+      return this.#send(statement, (bound) => engine.run(bound, 'migration'));
+    }
+    if (kind === 'read') {
+      const result = await this.#send(statement, (bound) => engine.read(bound, stalenessMsMax));
+      telemetry.countRead(result.server);
+      return result;
+    }
+    if (stalenessMsMax !== undefined) throw misuse(`A replica accepts only reads, not ${name}.`);
+    if (name === 'BEGIN' || name === 'START' || name === 'SAVEPOINT') {
+      throw misuse(`${name} would leave a shared connection in a transaction: use transaction() instead.`);
+    }
+    if (kind === 'other') {
+      const result = await this.#send(statement, (bound) => engine.run(bound));
+      // The statement has taken effect, so a failure to read the catalog must not be reported as its own.
+      if (changesSchema(name)) await this.#options.loadCatalog().catch(() => {});
+      return result;
+    }
+    // An explicit transaction has an id, by which a lost response to its commit can be resolved.
+    const session = await engine.begin({ isolationLevel: 'read committed', isRetried: true });
+    const result = await this.#send(statement, (bound) => session.query(bound)).catch(
+      async (error: unknown) => {
+        await session.rollback();
+        throw error;
+      },
+    );
+    await session.commit();
+    return result;
+  }
+
+  /** Converts the values of a statement in both directions. */
+  async #send(statement: Statement, send: (bound: Statement) => Promise<Result>): Promise<Result> {
+    const { engine, catalog, differences } = this.#options;
+    const bound = bindParameters(statement, engine.system, catalog.bindsFloats);
+    if (statement.rawRows !== undefined) return send({ ...bound, rawRows: statement.rawRows });
+    const result = await send(bound);
+    convertComputed(result, statement.sql, engine.system, catalog);
+    differences?.check(statement, result);
+    return result;
+  }
+}
+
+const commit = [
+  { name: 'COMMIT', kind: 'write' },
+  { sql: 'COMMIT', parameters: [] },
+] as const;
+
+const changesSchema = (name: string): boolean => name === 'CREATE' || name === 'ALTER' || name === 'DROP';
+
+const misuse = (text: string): HoldfastError => new HoldfastError('internal', text);

@@ -1,0 +1,51 @@
+import pg from 'pg';
+import type { Statement } from '../engine.ts';
+import { parseNumber } from '../values/results.ts';
+
+type Parser = (text: string) => unknown;
+
+const { INT8, DATE, NUMERIC } = pg.types.builtins;
+const [dateArray, textArray] = [1182, 1009];
+
+/** BIGINT and COUNT(*) are numbers, as on SQLite. A DATE stays text: a `Date` would have a time zone. */
+export function parserOf(oid: number): Parser {
+  if (oid === INT8) return parseNumber;
+  if (oid === DATE) return String;
+  return pg.types.getTypeParser(oid === dateArray ? textArray : oid);
+}
+
+/** DATE, TIMESTAMP, TIMESTAMPTZ and INTERVAL, their arrays, and NUMERIC[]: Drizzle parses their text. */
+const unparsedTypes: ReadonlySet<number> = new Set([1082, 1114, 1184, 1186, 1182, 1115, 1185, 1187, 1231]);
+
+const rawParserOf = (oid: number): Parser =>
+  unparsedTypes.has(oid) ? String : pg.types.getTypeParser(oid);
+
+/** Converts the rows of a statement. Setting this up costs more than a few rows, so it is reused. */
+export class Columns {
+  static readonly none: Columns = new this([], undefined);
+  readonly rawRows: Statement['rawRows'];
+  /** The NUMERIC columns that come from no table. */
+  readonly computed: readonly string[];
+  readonly #names: readonly string[];
+  readonly #parsers: readonly Parser[];
+  readonly #empty: Record<string, unknown>;
+
+  constructor(fields: readonly pg.FieldDef[], rawRows: Statement['rawRows']) {
+    const computed = fields.filter(({ dataTypeID, tableID }) => dataTypeID === NUMERIC && tableID === 0);
+    this.rawRows = rawRows;
+    this.computed = computed.map(({ name }) => name);
+    this.#names = fields.map(({ name }) => name);
+    this.#parsers = fields.map(({ dataTypeID }) => (rawRows ? rawParserOf : parserOf)(dataTypeID));
+    this.#empty = Object.fromEntries(fields.map(({ name }) => [name, null]));
+  }
+
+  rowOf(texts: readonly (string | null)[]): unknown {
+    const values = texts.map((text, index) =>
+      text === null ? null : (this.#parsers[index] as Parser)(text),
+    );
+    if (this.rawRows === 'arrays') return values;
+    const row = { ...this.#empty };
+    for (let index = 0; index < values.length; index++) row[this.#names[index] as string] = values[index];
+    return row;
+  }
+}

@@ -1,0 +1,119 @@
+import pg from 'pg';
+import type { Statement } from '../engine.ts';
+import { Columns } from './columns.ts';
+import type { Prepared, PreparedStatements } from './prepared.ts';
+
+/** In pipeline mode `pg` accepts only subclasses of its Query, and calls their methods named `handle...`. */
+const Query = pg.Query as unknown as new (text: string) => { queryMode: string };
+const { prepareValue } = (pg as unknown as { utils: { prepareValue(value: unknown): string } }).utils;
+
+/** The commands that open a transaction, and how far the server has got with them. */
+export interface Opening {
+  readonly commands: readonly string[];
+  completed: number;
+  /** The value that one of the commands selected. */
+  value?: string | undefined;
+}
+
+export interface QueryOptions {
+  readonly timeoutMs?: number | undefined;
+  readonly opening?: Opening | undefined;
+  /** Whether the caller repeats the statement after a conflict. Only then may it be a prepared one. */
+  readonly isRetried?: boolean | undefined;
+}
+
+const noOpening: Opening = { commands: [], completed: 0 };
+
+/**
+ * Exactly one statement, sent in one round trip with the commands that open its transaction, if any. No Sync
+ * message separates them, so after a failed BEGIN the server skips the statement, which would otherwise
+ * commit on its own (PostgreSQL manual, "Message Flow", "Pipelining").
+ */
+export class StatementQuery extends Query {
+  readonly received: unknown[] = [];
+  columns = Columns.none;
+  /** The command tag, such as `INSERT 0 1`. */
+  tag = '';
+  /** Set if a value cannot be converted. */
+  rowError: unknown;
+  readonly #statement: Statement;
+  readonly #values: string[];
+  readonly #opening: Opening;
+  readonly #statements: PreparedStatements | undefined;
+  /** The prepared statements that this query creates. */
+  readonly #parsed: Prepared[] = [];
+  #own: Prepared | undefined;
+
+  /** Throws if a parameter cannot be converted. */
+  constructor(statement: Statement, opening = noOpening, statements?: PreparedStatements) {
+    super(statement.sql);
+    // Without parameters `pg` would use the simple protocol, which accepts several statements.
+    this.queryMode = 'extended';
+    this.#statement = statement;
+    this.#values = statement.parameters.map((value) => prepareValue(value));
+    this.#opening = opening;
+    this.#statements = statements;
+  }
+
+  /** Whether the statement was prepared by an earlier query. */
+  get isReused(): boolean {
+    return this.#own !== undefined && !this.#parsed.includes(this.#own);
+  }
+
+  get #isOpen(): boolean {
+    return this.#opening.completed === this.#opening.commands.length;
+  }
+
+  prepare(connection: pg.Connection): void {
+    for (const name of this.#statements?.expire() ?? []) connection.close({ type: 'S', name }, true);
+    for (const text of this.#opening.commands) {
+      this.#bind(connection, text, []);
+      connection.execute({}, true);
+    }
+    this.#own = this.#bind(connection, this.#statement.sql, this.#values);
+    // The server refuses a prepared statement whose columns have changed, so they are requested only once.
+    const columns = this.#own?.columns;
+    if (columns !== undefined && columns.rawRows === this.#statement.rawRows) this.columns = columns;
+    else connection.describe({ type: 'P' }, true);
+    connection.execute({}, true);
+    connection.sync();
+  }
+
+  succeeded(): void {
+    for (const prepared of this.#parsed)
+      prepared.columns = prepared === this.#own ? this.columns : Columns.none;
+  }
+
+  /** The server may or may not have the new statements, and a reused one may be the cause. */
+  failed(): void {
+    for (const prepared of [...this.#parsed, this.#own]) if (prepared) this.#statements?.discard(prepared);
+  }
+
+  handleRowDescription({ fields }: { readonly fields: readonly pg.FieldDef[] }): void {
+    this.columns = new Columns(fields, this.#statement.rawRows);
+  }
+
+  handleDataRow({ fields }: { readonly fields: readonly string[] }): void {
+    try {
+      if (this.#isOpen) this.received.push(this.columns.rowOf(fields));
+      else this.#opening.value = fields[0];
+    } catch (error) {
+      this.rowError ??= error;
+    }
+  }
+
+  handleCommandComplete({ text }: { readonly text: string }): void {
+    if (this.#isOpen) this.tag = text;
+    else this.#opening.completed++;
+  }
+
+  #bind(connection: pg.Connection, text: string, values: string[]): Prepared | undefined {
+    const known = this.#statements?.get(text);
+    const prepared = known ?? this.#statements?.add(text);
+    const name = prepared?.name ?? '';
+    if (known === undefined) connection.parse({ name, text, types: [] }, true);
+    if (prepared !== known) this.#parsed.push(prepared as Prepared);
+    connection.bind({ statement: name, values }, true);
+    return prepared;
+  }
+}

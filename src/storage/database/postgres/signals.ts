@@ -1,0 +1,80 @@
+import type { Clock, Timer } from '../../../foundation/host/index.ts';
+import { after } from '../../../foundation/host/index.ts';
+import { ignore } from '../../../foundation/std/index.ts';
+import type { Signals } from '../engine.ts';
+import { limits } from '../limits.ts';
+import type { Cluster } from './cluster.ts';
+import type { PostgresConnection } from './connection.ts';
+
+const channel = 'holdfast';
+
+/**
+ * Signals by LISTEN and NOTIFY, on the connection of the primary's health checks. NOTIFY is never part of a
+ * transaction that writes, because it holds a server-wide lock until the commit is flushed.
+ */
+export class PostgresSignals implements Signals {
+  readonly #cluster: Cluster;
+  readonly #clock: Clock;
+  readonly #receivers = new Map<string, () => void>();
+  readonly #unsent = new Set<string>();
+  #isSending = false;
+  /** The connection that was last seen listening. */
+  #listener: PostgresConnection | undefined;
+  #timer: Timer | undefined;
+  #isClosed = false;
+
+  constructor(cluster: Cluster, clock: Clock) {
+    this.#cluster = cluster;
+    this.#clock = clock;
+  }
+
+  isListening(): boolean {
+    return this.#listener !== undefined && this.#listener.failure === undefined;
+  }
+
+  listen(topic: string, receive: () => void): void {
+    const isFirst = this.#receivers.size === 0;
+    this.#receivers.set(topic, receive);
+    if (isFirst) void this.#keepListening();
+  }
+
+  send(topic: string): void {
+    // Behind a pooler, where this instance cannot listen, the others cannot either.
+    if (!this.isListening()) return;
+    this.#unsent.add(topic);
+    if (!this.#isSending) void this.#sendAll();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+  }
+
+  async #keepListening(): Promise<void> {
+    this.#listener = await this.#onPrimary(async (connection) => {
+      if (connection.isProxied) return undefined;
+      if (!connection.isListening)
+        await connection.listen(channel, (topic) => this.#receivers.get(topic)?.());
+      return connection;
+    }).catch(() => undefined);
+    if (!this.#isClosed)
+      this.#timer = this.#clock.setTimer(limits.probeMs, () => void this.#keepListening());
+  }
+
+  async #sendAll(): Promise<void> {
+    this.#isSending = true;
+    // A topic that is added meanwhile is visited too.
+    for (const topic of this.#unsent) {
+      this.#unsent.delete(topic);
+      const statement = { sql: 'SELECT pg_notify($1, $2)', parameters: [channel, topic] };
+      const options = { timeoutMs: limits.connectTimeoutMs, isRetried: true };
+      await this.#onPrimary((connection) => connection.query(statement, options)).catch(ignore);
+      await after(this.#clock, limits.signalMs);
+    }
+    this.#isSending = false;
+  }
+
+  async #onPrimary<T>(work: (connection: PostgresConnection) => Promise<T>): Promise<T> {
+    return this.#cluster.primary('write').withControlConnection(work);
+  }
+}
