@@ -27,6 +27,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   api: async () => (await import('./api/bench.ts')).benchApi(),
   endpoints: async () => (await import('./endpoints/bench.ts')).benchEndpoints(),
   shop: async () => (await import('./shop/bench.ts')).benchShop(),
+  'shop-growth': async () => (await import('./shop/growth.ts')).benchShopGrowth(),
   jobs: async () => (await import('./jobs/bench.ts')).benchJobs(),
   events: async () => (await import('./events/bench.ts')).benchEvents(),
   transactions: async () => (await import('./transactions/bench.ts')).benchTransactions(),

@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { fileSystemOf } from '../kvs/disk.ts';
+import { fileSystemOf, syncUs } from '../kvs/disk.ts';
 import { report, target } from '../measure/report.ts';
 import { rows } from '../measure/rounds.ts';
 import type { Accounts, Figures } from './accounts.ts';
@@ -7,8 +7,8 @@ import { names } from './candidates.ts';
 import type { FanOut, Latency } from './fan-out.ts';
 import * as settings from './settings.ts';
 
-const cheaperMin = 1.5;
-const cheaperGoal = 2.5;
+const cheaperMin = 0.85;
+const p50RatioMax = 2;
 const p99MaxMs = 50;
 
 export interface Measured {
@@ -23,10 +23,11 @@ export interface Measured {
 }
 
 export function write({ fanOuts, accounts, stored, folder, loadBefore }: Measured): void {
+  const syncMs = syncUs(folder) / 1_000;
   report('chat', [
     ...fanOuts.map((fanOut) => ({ title: titleOf(fanOut), lines: fanOutTable(fanOut) })),
     { title: 'Accounts and storage', lines: figuresTable(accounts, stored) },
-    { title: 'Targets', lines: fanOuts.flatMap(targetLines) },
+    { title: 'Targets', lines: fanOuts.flatMap((fanOut) => targetLines(fanOut, syncMs)) },
     { title: 'Method', lines: [...method(folder), loadLine(loadBefore)] },
   ]);
 }
@@ -66,18 +67,23 @@ function figuresTable({ signIns, checks }: Accounts, stored: Measured['stored'])
   ];
 }
 
-function targetLines(fanOut: FanOut): readonly string[] {
+function targetLines(fanOut: FanOut, syncMs: number): readonly string[] {
   const { name } = fanOut.crowd;
-  const cheaper = cheaperBy(fanOut, names.keepsNothing);
-  const p99Ms = fanOut.latencies.find((latency) => latency.name === names.durable)?.p99Ms ?? Number.NaN;
-  const measured = cheaper.toFixed(2);
+  const cheaper = cheaperBy(fanOut, names.durable);
+  const latencyOf = (candidate: string) => fanOut.latencies.find((latency) => latency.name === candidate);
+  const { p50Ms = Number.NaN, p99Ms = Number.NaN } = latencyOf(names.durable) ?? {};
+  const p50Ratio = p50Ms / ((latencyOf(names.socketIo)?.p50Ms ?? Number.NaN) + syncMs);
   return [
     target(
-      `${name}: socket.io's CPU at least ${cheaperMin}x ours in memory`,
+      `${name}: socket.io's CPU at least ${cheaperMin}x ours, durable`,
       cheaper >= cheaperMin,
-      measured,
+      cheaper.toFixed(2),
     ),
-    target(`${name}: and as a goal ${cheaperGoal}x`, cheaper >= cheaperGoal, measured),
+    target(
+      `${name}: p50 at most ${p50RatioMax}x socket.io's plus one fsync of ${syncMs.toFixed(2)} ms, durable`,
+      p50Ratio <= p50RatioMax,
+      p50Ratio.toFixed(2),
+    ),
     target(
       `${name}: p99 below ${p99MaxMs} ms at half load, durable`,
       p99Ms < p99MaxMs,

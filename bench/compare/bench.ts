@@ -27,6 +27,9 @@ export async function benchCompare(): Promise<void> {
     return `| ${name} | ${of('p99Ms').toFixed(1)} | ${of('killedP99Ms').toFixed(1)} | ${errors} |`;
   });
   const ratio = calls[0]?.ratio ?? Number.NaN;
+  const ofNest = rows(chains, 'nest')[0]?.ratio ?? Number.NaN;
+  const p99Ms = (name: string): number => median(chains.get(name)?.map((sample) => sample.p99Ms) ?? []);
+  const p99Ratio = p99Ms('holdfast') / p99Ms('nest');
   report('compare', [
     { title: 'A call between two services', lines: table(calls, 'moleculer') },
     {
@@ -41,7 +44,11 @@ export async function benchCompare(): Promise<void> {
     },
     {
       title: 'Targets',
-      lines: [target('a call at least 1.2 times Moleculer', ratio >= 1.2, ratio.toFixed(2))],
+      lines: [
+        target('a call at least 1.2 times Moleculer', ratio >= 1.2, ratio.toFixed(2)),
+        target('a gateway and two services at least 1.2 times NestJS', ofNest >= 1.2, ofNest.toFixed(2)),
+        target('and a p99 no higher', p99Ratio <= 1, `${p99Ratio.toFixed(2)} times`),
+      ],
     },
     {
       title: 'Method',

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { must } from 'holdfast/std';
 import { percentile } from '../measure/percentile.ts';
 import { report, table, target } from '../measure/report.ts';
-import { inRounds, type Row, rows, type Sample } from '../measure/rounds.ts';
+import { inRounds, median, type Row, rows, type Sample } from '../measure/rounds.ts';
 import { candidates } from './candidates.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
@@ -10,7 +10,7 @@ const roundMs = Number(process.env.HOLDFAST_BENCH_ROUND_MS ?? 2_000);
 const publishers = 8;
 const drainMsMax = 120_000;
 
-interface Measured extends Sample {
+interface Latency {
   readonly p50Ms: number;
   readonly p99Ms: number;
 }
@@ -24,8 +24,8 @@ export async function benchEvents(): Promise<void> {
       await inRounds(Object.keys(candidates), rounds, (name) => measure(name, size)),
       'pg-boss',
     );
-    const atHalf = new Map<Row, Measured>();
-    for (const row of measured) atHalf.set(row, await measure(row.name, size, row.perS / 2));
+    const atHalf = new Map<Row, Latency>();
+    for (const row of measured) atHalf.set(row, await latencyOf(row, size));
     const latencies = [...atHalf].map(
       ([{ name }, { p50Ms, p99Ms }]) =>
         `- ${name} at half its load: p50 ${p50Ms.toFixed(1)} ms, p99 ${p99Ms.toFixed(1)} ms`,
@@ -39,11 +39,18 @@ export async function benchEvents(): Promise<void> {
         ...latencies,
       ],
     });
-    const [{ ratio }, { p99Ms }] = must(
+    const [{ ratio }, { p50Ms, p99Ms }] = must(
       [...atHalf].find(([{ name }]) => name === 'holdfast'),
       'our row',
     );
+    const ofPeer =
+      p50Ms /
+      must(
+        [...atHalf].find(([{ name }]) => name === 'pg-boss'),
+        'their row',
+      )[1].p50Ms;
     targets.push(
+      target(`median at half load at most 1.5 times pg-boss's, ${title}`, ofPeer <= 1.5, ofPeer.toFixed(2)),
       target(`3 times the events/s of pg-boss, ${title}`, ratio >= 3, ratio.toFixed(2)),
       target(`p99 under 50 ms at half load, ${title}`, p99Ms < 50, `${p99Ms.toFixed(1)} ms`),
     );
@@ -60,8 +67,18 @@ const method = [
   'handler runs outside a transaction. Latency counts from when an event was due to be published.',
 ];
 
+async function latencyOf({ name, perS }: Row, size: number): Promise<Latency> {
+  const all: Latency[] = [];
+  while (all.length < rounds) all.push(await measure(name, size, perS / 2));
+  return { p50Ms: median(all.map(({ p50Ms }) => p50Ms)), p99Ms: median(all.map(({ p99Ms }) => p99Ms)) };
+}
+
 /** Publishes as fast as possible, or at `perS`. */
-async function measure(name: string, size: number, perS = Number.POSITIVE_INFINITY): Promise<Measured> {
+async function measure(
+  name: string,
+  size: number,
+  perS = Number.POSITIVE_INFINITY,
+): Promise<Sample & Latency> {
   const dueMs: number[] = [];
   const latenciesMs = new Map<number, number>();
   const candidate = await must(

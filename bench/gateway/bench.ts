@@ -7,7 +7,7 @@ import { requireProgram, startNginxWith, wrk } from '../measure/programs.ts';
 import { inOrderOf, inRounds, median, type Sample } from '../measure/rounds.ts';
 import { PacedLoad, type PacedResult } from './paced.ts';
 import { proxies } from './proxies/index.ts';
-import { type Added, write } from './results.ts';
+import { type Added, guarded, write } from './results.ts';
 import {
   answers,
   connectionCounts,
@@ -90,15 +90,16 @@ function load(
   return { perS: result.perS, cpuUs: (proxy.cpuUs() - before) / result.requests };
 }
 
-/** Measures each proxy at its own rate, then the upstream alone at the same rate. */
+/** Measures each proxy, then the upstream alone at the same rate. A slower proxy than ours gets less. */
 async function measureLatency(
   { paced, user, upstream }: { paced: PacedLoad; user: User; upstream: Child },
   running: Proxies,
   capacity: ReadonlyMap<string, readonly Sample[]>,
 ): Promise<Added[]> {
   const seen = new Map<string, { through: PacedResult; direct: PacedResult }[]>();
-  const perSOf = (name: string): number =>
-    loadShare * median((capacity.get(name) ?? []).map((sample) => sample.perS));
+  const capacityOf = (name: string): number =>
+    median((capacity.get(name) ?? []).map((sample) => sample.perS));
+  const perSOf = (name: string): number => loadShare * Math.min(capacityOf(name), capacityOf(guarded));
   for (let round = 1; round <= pacedRounds; round++) {
     for (const [name, proxy] of inOrderOf(round, Object.entries(running))) {
       const run = ({ port }: Child): Promise<PacedResult> =>

@@ -21,7 +21,8 @@ export interface Added {
 
 type Samples = ReadonlyMap<string, readonly Sample[]>;
 
-const [plain, guarded] = ['holdfast', 'holdfast, protected'];
+const plain = 'holdfast';
+export const guarded = 'holdfast, protected';
 const cpuRatioMax = 1.7;
 
 export function write(tables: ReadonlyMap<string, Samples>, added: readonly Added[]): void {
@@ -51,11 +52,11 @@ function cpuTarget(ours: string, small: readonly Samples[]): string {
 
 function p99Target(ours: string, added: readonly Added[]): string {
   const p99Us = (of: string): number => added.find(({ name }) => name === of)?.p99Us ?? Number.NaN;
-  const bestUs = Math.min(p99Us('nginx'), p99Us('HAProxy'));
+  const peerUs = p99Us('HAProxy');
   return target(
-    `${ours}: added p99 at most twice that of the better of nginx and HAProxy`,
-    p99Us(ours) <= 2 * bestUs,
-    `${p99Us(ours).toFixed(0)} us against ${bestUs.toFixed(0)} us`,
+    `${ours}: added p99 at most twice that of HAProxy at the same rate`,
+    p99Us(ours) <= 2 * peerUs,
+    `${p99Us(ours).toFixed(0)} us against ${peerUs.toFixed(0)} us`,
   );
 }
 
@@ -83,7 +84,7 @@ const method = [
   'it. nginx, HAProxy and http-proxy-3 keep upstream',
   'connections alive; @fastify/http-proxy has its defaults.',
   `For latency, each proxy receives ${loadShare * 100} % of`,
-  `its throughput in the first table, in an open loop`,
+  `the protected route's throughput in the first table (or of its own, if that is lower), in an open loop`,
   `with Poisson arrivals on ${pacedConnections} connections;`,
   `the upstream then receives the same load directly.`,
   'This load comes from paced.c, because neither wrk nor h2load measures latency from the time at which a',

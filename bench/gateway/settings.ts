@@ -9,7 +9,7 @@ export const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
 export const warmupSeconds = 3;
 export const seconds = 1;
 
-/** Latency is measured at this share of a proxy's maximum throughput. */
+/** Latency is measured at this share of the protected route's maximum throughput. */
 export const loadShare = 0.7;
 export const pacedRounds = Math.min(rounds, 3);
 export const pacedConnections = 64;

@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
@@ -9,6 +9,7 @@ import type { Readable } from 'node:stream';
 export interface RunningTopology {
   /** The process id of `holdfast up`. */
   readonly pid: number;
+  readonly dataFolder: string;
   /** The time from its start until it reports that all processes are ready. */
   readonly readyMs: number;
   /** Runs a command of `holdfast` against it, and returns what that prints. */
@@ -25,7 +26,10 @@ export async function withTopology<Result>(
   const data = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-topology-'));
   const command = [bin, '--data', data];
   const startedAtMs = performance.now();
-  const up = spawn(process.execPath, [...command, 'up'], {
+  // A checkout's own topology is started as `npm start` does it.
+  const { scripts } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
+  const start = project === root ? scripts.start.split(' ')[1] : bin;
+  const up = spawn(process.execPath, [start, '--data', data, 'up'], {
     cwd: project,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -33,6 +37,7 @@ export async function withTopology<Result>(
     await untilReady(up.stdout);
     return await use({
       pid: up.pid as number,
+      dataFolder: data,
       readyMs: performance.now() - startedAtMs,
       holdfast: (...words) =>
         execFileSync(process.execPath, [...command, ...words], { cwd: project, encoding: 'utf8' }),

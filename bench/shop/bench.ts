@@ -7,7 +7,7 @@ import { customers, type Engine, type ShopSample, withShop } from './shop.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
 const ordersPerRound = 1_500;
-const warmUpOrders = 3_000;
+const warmUpOrders = 6_000;
 const cpuRatioMax = 0.5;
 const [released, current] = ['0b06e541', 'holdfast'];
 

@@ -2,7 +2,9 @@ import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import type { DatabasePlace } from 'holdfast/database';
 import { PostgresCluster } from 'holdfast/database/testing/postgres';
+import { must } from 'holdfast/std';
 import { Pool } from 'undici';
 import { cpuUsOf } from '../measure/child.ts';
 import { freePorts } from '../measure/ports.ts';
@@ -22,6 +24,7 @@ export interface ShopSample extends Sample {
 export interface Shop {
   /** Places orders through the gateway, and waits until the mail of the last ones is stored. */
   order(count: number): Promise<ShopSample>;
+  placeOf(service: string): DatabasePlace;
 }
 
 /** Runs the project that `holdfast init` writes, from the checkout at `root`, for as long as `use` takes. */
@@ -37,7 +40,11 @@ export async function withShop<Result>(
     const project = writeProject(root, folder, ports, postgres?.primary.name);
     const run = (topology: RunningTopology): Promise<Result> => {
       const pids = pidsOf(topology, postgres);
-      return use({ order: (count) => measure(pool, count, pids) });
+      const placeOf = (name: string): DatabasePlace =>
+        postgres === undefined
+          ? { file: must(fs.globSync(`${topology.dataFolder}/**/${name}.sqlite`)[0], 'a database file') }
+          : { url: `postgres://postgres@${postgres.primary.name}/${name}` };
+      return use({ order: (count) => measure(pool, count, pids), placeOf });
     };
     return await withTopology(run, root, project);
   } finally {

@@ -18,7 +18,7 @@ interface Run {
   readonly memory: ReadonlyMap<string, number>;
 }
 
-/** `holdfast up` of the whole default topology, from its start to the line that says all is ready. */
+/** `npm start` of the whole default topology, from its start to the line that says all is ready. */
 export async function benchStartup(): Promise<void> {
   const bare = await bareNodeMib();
   const plain = await measurePlain();
@@ -83,7 +83,7 @@ function write(all: readonly Run[], bare: number, { holdfast, fastify }: Plain, 
     target(`${text}: at most ${max}`, ratio <= max, ratio.toFixed(2));
   report('startup', [
     {
-      title: 'From `holdfast up` to all ready',
+      title: 'From `npm start` to all ready',
       lines: [
         `${instances.length - 1} processes: median ${middle.toFixed(0)} ms, ` +
           `least ${Math.min(...readyMs).toFixed(0)} ms, most ${Math.max(...readyMs).toFixed(0)} ms.`,
@@ -103,7 +103,7 @@ function write(all: readonly Run[], bare: number, { holdfast, fastify }: Plain, 
       lines: [
         ...(released === undefined
           ? []
-          : [atMost('time until all are ready / that of 0.1.0', 0.7, ofReleased)]),
+          : [atMost('time until all are ready / that of 0b06e541', 0.7, ofReleased)]),
         atMost('CPU to start a plain service / bare Fastify', 1.5, holdfast.cpuMs / fastify.cpuMs),
         atMost('idle memory of a plain service / bare Node', 2, holdfast.mib / bare),
       ],
@@ -112,10 +112,11 @@ function write(all: readonly Run[], bare: number, { holdfast, fastify }: Plain, 
       title: 'Method',
       lines: [
         '`npm run bench -- startup`. The default topology at its own ports, a new data folder each time,',
-        `one run not counted, ${runs} counted. Time from the start of the command's process to the line of`,
+        `one run not counted, ${runs} counted. Time from the start of the \`start\` script,`,
+        'with its bundles up to date, to the line of',
         '`up` that says all are ready. Memory is VmRSS, shared pages of the Node binary included, medians.',
         'The plain service has one route, registers and exports telemetry; it and Fastify start from a warm',
-        'compile cache. `HOLDFAST_BENCH_RELEASED` names an installed checkout of 0.1.0, started in turn.',
+        'compile cache. `HOLDFAST_BENCH_RELEASED` names an installed checkout of 0b06e541, started in turn.',
       ],
     },
   ]);

@@ -40,7 +40,8 @@ export function createClient<A extends Api>(
     const { name, method, isRetryable: idempotent, operation } = binding;
     const { timeoutMs = operation.timeoutMs } = options;
     const user = options.user && encodeUser(api, options.user);
-    const headers = { ...request.headers };
+    // Adding fields to a spread copy makes V8 create a new hidden class for each call.
+    const headers: Record<string, string> = Object.assign({}, request.headers);
     if (options.cookies !== undefined) headers.cookie = encodeCookies(options.cookies);
     if (user !== undefined) headers[userHeader] = user;
     if (clusterKey !== undefined) {
@@ -56,7 +57,7 @@ export function createClient<A extends Api>(
     if (hasOwnBody(operation)) return sendWithFetch(api, fetch, { ...request, headers }, terms);
     const needsHttp = (options.headers ?? options.cookies ?? options.responseBytesMax) !== undefined;
     const link = needsHttp ? undefined : { route: `${method} ${binding.path}`, user, idempotencyKey };
-    return send(api.name, { ...terms, method, path, json, headers, link });
+    return send(api.name, Object.assign(terms, { method, path, json, headers, link }));
   };
   const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
   return methodsOf(api, { send: transport, pause, acceptsLossy, urlCheck }) as Client<A>;

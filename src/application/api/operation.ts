@@ -81,11 +81,18 @@ class ServedOperation {
     this.#read = requestReader(binding);
   }
 
-  async handle(raw: EndpointRequest): Promise<EndpointResponse> {
-    const response = await this.#respond(raw);
+  handle(raw: EndpointRequest): Promise<EndpointResponse> {
     const { errorBody } = this.#parts;
+    if (errorBody === undefined || wantsEnvelope(raw.headers)) return this.#respond(raw);
+    return this.#respond(raw).then((response) => this.#formatted(response, errorBody));
+  }
+
+  #formatted(
+    response: EndpointResponse,
+    errorBody: (error: ApiErrorResponse) => unknown,
+  ): EndpointResponse {
     const { status, headers, body } = response;
-    if (status < 400 || errorBody === undefined || wantsEnvelope(raw.headers)) return response;
+    if (status < 400) return response;
     const error = {
       status,
       operation: this.#binding.name,

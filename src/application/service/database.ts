@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { HoldfastError, statementsPath } from '../../foundation/std/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import type { ServiceContext, ServiceDefinition } from './define.ts';
 import { internalPrefix } from './health.ts';
@@ -42,6 +42,7 @@ export class ServiceDatabase {
     const database = this.#database;
     if (database === undefined) return;
     app.get(`${internalPrefix}database`, { onRequest: requireKey }, () => database.status());
+    app.get(statementsPath, { onRequest: requireKey }, () => database.slowestStatements());
     app.addHook('onClose', () => this.close());
   }
 

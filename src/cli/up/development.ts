@@ -1,4 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { identityOf, type LaunchSettings, type ProcessSpec } from '../../operations/topology/index.ts';
 import type { Fleet } from './driver/fleet.ts';
 import { launch } from './driver/launch.ts';
@@ -7,7 +8,7 @@ import { identityVariables } from './network.ts';
 import type { UpOptions } from './options.ts';
 import { RoutesFile } from './watch/routes-file.ts';
 
-/** What `--inspect` and `--watch` change about a run. */
+/** What `--inspect`, `--watch` and `npm start` change about a run. */
 export interface Development {
   /** The processes to run. */
   readonly specs: readonly ProcessSpec[];
@@ -27,11 +28,18 @@ export async function prepareDevelopment(
   const identities = new Map(
     specs.map((spec) => [spec.service, identityVariables(options, identityOf(spec))]),
   );
+  // `npm start` in a checkout has just bundled these programs. A restart runs the sources as they are then.
+  const bundles: Record<string, string> = JSON.parse(environment.HOLDFAST_BUNDLES ?? '{}');
+  const unstarted = new Set(inspect === undefined && !watch ? specs.map(({ instance }) => instance) : []);
+  const programOf = (spec: ProcessSpec): ProcessSpec => {
+    const bundle = unstarted.delete(spec.instance) ? bundles[fileURLToPath(spec.main)] : undefined;
+    return bundle === undefined ? spec : { ...spec, main: pathToFileURL(bundle) };
+  };
   return {
     specs: inspection?.specs ?? specs,
     inspection,
     launch(spec, settings) {
-      const child = launch(spec, settings, [
+      const child = launch(programOf(spec), settings, [
         inspection?.extrasFor(spec) ?? {},
         routes?.extrasFor(spec) ?? {},
         { variables: identities.get(spec.service) ?? {} },

@@ -29,6 +29,13 @@ export { Heap } from './heap.ts';
 export { jsonOrUndefined } from './json.ts';
 export { didYouMean, nearest } from './nearest.ts';
 export { ignore, type Observe, toAll } from './observe.ts';
-export { eventsPath, jobsPath, locksPath, operationsPath, transactionsPath } from './paths.ts';
+export {
+  eventsPath,
+  jobsPath,
+  locksPath,
+  operationsPath,
+  statementsPath,
+  transactionsPath,
+} from './paths.ts';
 export { Prng } from './prng.ts';
 export { type DecodedText, decodeTextFile } from './text.ts';

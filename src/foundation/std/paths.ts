@@ -20,3 +20,6 @@ export const locksPath = '/_holdfast/locks';
 
 /** @internal All endpoints of jobs are below this path. `GET` returns `JobsStatus`. */
 export const jobsPath = '/_holdfast/jobs';
+
+/** @internal The slowest statements of an instance's database. */
+export const statementsPath = '/_holdfast/database/statements';

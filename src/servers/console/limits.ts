@@ -41,4 +41,6 @@ export const limits = {
   sendTimeoutMs: 30_000,
   /** The response to such a request is truncated at this size. */
   sendResponseBytesMax: 256 * 1024,
+  /** The slowest statements that are shown for a service. */
+  statementsMax: 10,
 } as const;

@@ -15,6 +15,7 @@ import { Poller } from './poller.ts';
 import { addActions, addReads } from './routes.ts';
 import { addSending } from './sending.ts';
 import { consoleSettings } from './settings.ts';
+import { addStatements } from './statements.ts';
 import { addTelemetry } from './telemetry.ts';
 import { addTransactions } from './transactions.ts';
 import { addKeyVersions } from './versions.ts';
@@ -64,6 +65,7 @@ export function consoleService(): ServiceDefinition {
       addContracts(app, instanceClient);
       addTransactions(app, instanceClient, audit);
       addJobs(app, instanceClient, audit);
+      addStatements(app, instanceClient);
       addSending(app, instanceClient, audit);
       addPage(app);
       poller.start();

@@ -20,7 +20,7 @@ export const limits = {
   /** Characters of a statement that a span, an error or a warning records. */
   spanStatementLengthMax: 2_000,
   /** A statement that takes this long is logged by default, and then not again for `slowQueryQuietMs`. */
-  slowQueryMs: 250,
+  slowQueryMs: 1_000,
   slowQueryQuietMs: 60_000,
   /** Statements whose durations are kept, and listed. Beyond the first, the faster half is forgotten. */
   timedStatementsMax: 500,
@@ -52,8 +52,8 @@ export const limits = {
   preparedMax: 200,
   preparedMs: 5_000,
   /** Concurrent executions of one read share a connection: this many, if they should take no longer. */
-  sharedReadsMax: 16,
-  sharedReadsMs: 10,
+  groupedReadsMax: 16,
+  groupedReadsMs: 10,
   /** The least time between two signals of one instance. */
   signalMs: 5,
   /** How often a connection checks whether a response is overdue. */

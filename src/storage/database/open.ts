@@ -22,7 +22,7 @@ export interface DatabaseDefinition<Tables = AnyTables> {
   readonly statementTimeoutMs?: number | undefined;
   /** Connections to each PostgreSQL server; 10 by default. The URL's `connection_limit` overrides it. */
   readonly poolSize?: number | undefined;
-  /** A statement that takes this long is logged as a warning, at most once a minute. The default is 250. */
+  /** A statement that takes this long is logged as a warning, at most once a minute. 1,000 by default. */
   readonly slowQueryMs?: number | undefined;
 }
 

@@ -1,10 +1,12 @@
-import { METHODS } from 'node:http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { type Calls, endToEndHeaders, type ResponseHeaders } from 'holdfast/calls';
 import { HoldfastError } from 'holdfast/std';
 import { mainInstance } from './address.ts';
 import { limits } from './limits.ts';
 import { sendJson } from './responses.ts';
+
+// An import would evaluate every export, and so load Node's own WebSocket and fetch client.
+const { METHODS } = process.getBuiltinModule('node:http');
 
 /** Forwards requests of every method to the main instance. Health and fault routes stay local. */
 export function addProxyRoutes(app: FastifyInstance, calls: Calls): void {

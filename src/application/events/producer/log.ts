@@ -79,7 +79,7 @@ export class EventLog {
           ORDER BY position, id LIMIT ${sql.lit(limits.batchMax)}) AS pending) AS numbered
         WHERE holdfast_events.id = numbered.id
         RETURNING position, name, key, hash, trace, created, uid, CASE
-          WHEN octet_length(payload) <= ${sql.lit(batchPayloadBytesMax)} THEN payload END AS payload`.execute(
+          WHEN octet_length(payload) <= ${sql.lit(payloadBytesMax)} THEN payload END AS payload`.execute(
           tx,
         );
       if (rows.length === 0) return { locked, rows, tip: locked };
@@ -226,7 +226,8 @@ export interface Batch {
   readonly isFull: boolean;
 }
 
-const batchPayloadBytesMax = Math.floor(limits.pageLengthMax / limits.batchMax);
+/** With payloads up to this size, a whole batch fits into one page. */
+const payloadBytesMax = Math.floor(limits.pageLengthMax / limits.batchMax);
 
 interface Stamped {
   readonly stamped: number;

@@ -8,9 +8,9 @@ import { Cluster, type ClusterOptions } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
 import { failureOf } from './errors.ts';
 import { type Tenant, wasSchemaIgnored } from './ignored-schema.ts';
+import { ReadGroups } from './read-groups.ts';
 import { Replicas } from './replicas.ts';
 import type { Server } from './server.ts';
-import { SharedReads } from './shared-reads.ts';
 import { PostgresSignals } from './signals.ts';
 import { begin } from './transaction.ts';
 import { schemaIn } from './url.ts';
@@ -79,14 +79,14 @@ class PostgresEngine implements Engine {
   readonly #cluster: Cluster;
   readonly #clock: Clock;
   readonly #replicas: Replicas;
-  readonly #reads: SharedReads;
+  readonly #reads: ReadGroups;
 
   constructor(cluster: Cluster, clock: Clock) {
     this.schema = cluster.servers[0]?.settings.schema;
     this.#cluster = cluster;
     this.#clock = clock;
     this.#replicas = new Replicas(cluster, clock);
-    this.#reads = new SharedReads(clock);
+    this.#reads = new ReadGroups(clock);
     this.signals = new PostgresSignals(cluster, clock);
   }
 

@@ -1,5 +1,4 @@
-import type { Clock, Timer } from '../../../foundation/host/index.ts';
-import { after } from '../../../foundation/host/index.ts';
+import { after, type Clock, type Timer } from '../../../foundation/host/index.ts';
 import { ignore } from '../../../foundation/std/index.ts';
 import type { Signals } from '../engine.ts';
 import { limits } from '../limits.ts';

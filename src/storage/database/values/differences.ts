@@ -43,8 +43,6 @@ const integerBits: ReadonlyMap<string, number> = new Map(
   Object.entries({ smallint: 16, int: 32, integer: 32, bigint: 64 }),
 );
 
-const collator = new Intl.Collator('en');
-
 /** Warns, on SQLite, about statements that would give another result on PostgreSQL. */
 export class Differences {
   readonly #catalog: Catalog;
@@ -124,7 +122,7 @@ export class Differences {
       }
       const texts = rows.map((row) => row[column.name]).filter((value) => typeof value === 'string');
       if (direction === 'desc') texts.reverse();
-      if (index === 0 && texts.some((text, at) => collator.compare(texts[at - 1] ?? text, text) > 0)) {
+      if (index === 0 && texts.some((text, at) => texts[at - 1]?.localeCompare(text, 'en') === 1)) {
         yield `${subject} sorts by bytes on SQLite, and by the database's collation on PostgreSQL.`;
       }
     }

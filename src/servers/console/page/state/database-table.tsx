@@ -4,6 +4,7 @@ import { count, duration, percent, rate } from '../parts/format.ts';
 import { Table } from '../parts/table.tsx';
 import { serversOf } from './databases.ts';
 import type { GroupProps } from './replicas.ts';
+import { SlowestStatements } from './slowest-statements.tsx';
 
 /** The servers of a service's database. */
 export function DatabaseTable({ service, replicas, shown }: GroupProps) {
@@ -28,6 +29,7 @@ export function DatabaseTable({ service, replicas, shown }: GroupProps) {
           </tr>
         ))}
       </Table>
+      <SlowestStatements service={service} />
     </section>
   );
 }

@@ -19,7 +19,7 @@ interface Group {
  * Runs reads outside transactions. Executions of one quick statement that wait for a connection at the same
  * time share it, and so one system call. They run one after the other, so different statements never share.
  */
-export class SharedReads {
+export class ReadGroups {
   readonly #clock: Clock;
   /** By statement: the group that waits for a connection, and how many reads a group may have. */
   readonly #waiting = new Map<string, Group>();
@@ -74,7 +74,7 @@ export class SharedReads {
   #resize(sql: string, msPerRead: number): void {
     if (sql.length > limits.spanStatementLengthMax) return;
     if (this.#sizes.size >= limits.timedStatementsMax) this.#sizes.clear();
-    this.#sizes.set(sql, Math.min(Math.floor(limits.sharedReadsMs / msPerRead), limits.sharedReadsMax));
+    this.#sizes.set(sql, Math.min(Math.floor(limits.groupedReadsMs / msPerRead), limits.groupedReadsMax));
   }
 }
 

@@ -1,0 +1,88 @@
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { openDatabase, sql } from 'holdfast/database';
+import { nodeHost } from 'holdfast/host/node';
+import { report, table, target } from '../measure/report.ts';
+import { inRounds, type Row, rows } from '../measure/rounds.ts';
+import { type Engine, type Shop, withShop } from './shop.ts';
+
+const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
+const ordersPerRound = 1_000;
+const placedOrders = 5_000;
+const rowsPerStatement = 5_000;
+const ratioMin = 0.85;
+const sizes = { '10,000 orders': 10_000, '1,000,000 orders': 1_000_000 };
+const [small = '', large = ''] = Object.keys(sizes);
+
+/** What an order leaves in each database. The mail service stores its rows itself, from the events. */
+const fills = {
+  orders: [
+    "INTO orders SELECT id, id || '@example.com', 250, id FROM ids",
+    `INTO holdfast_orders_log SELECT ids.id, ids.id, created, version, state, due, finished, data
+      FROM ids, (SELECT * FROM holdfast_orders_log LIMIT 1) AS sample`,
+    `INTO holdfast_events (service, name, trace, created, key, hash, payload, uid)
+      SELECT service, name, NULL, created, '=' || ids.id, hash,
+        '{"id":"' || ids.id || '","email":"' || ids.id || '@example.com","cents":250}', ids.id
+      FROM ids, (SELECT * FROM holdfast_events LIMIT 1) AS sample`,
+  ],
+  payments: [
+    'INTO charges (id, cents) SELECT id, 250 FROM ids',
+    `INTO holdfast_idempotency SELECT service, '["charge",null,"' || ids.id || '"]', fingerprint, created,
+      response FROM ids, (SELECT * FROM holdfast_idempotency LIMIT 1) AS sample`,
+  ],
+};
+
+/** Compares a shop that has stored a million orders with one that has stored few. */
+export async function benchShopGrowth(): Promise<void> {
+  using folder = fs.mkdtempDisposableSync(path.join(tmpdir(), 'holdfast-bench-shop-'));
+  const results: [Engine, Row[]][] = [];
+  for (const engine of ['SQLite', 'PostgreSQL'] as const) {
+    const place = { engine, folder: folder.path, root: path.resolve(import.meta.dirname, '../..') };
+    const samples = await withShop(place, (first) =>
+      withShop(place, async (second) => {
+        const shopOf = (name: string): Shop => (name === small ? first : second);
+        for (const [name, size] of Object.entries(sizes)) await fill(shopOf(name), engine, size);
+        return inRounds([small, large], rounds, (name) => shopOf(name).order(ordersPerRound));
+      }),
+    );
+    results.push([engine, rows(samples, small)]);
+  }
+  const targets = results.map(([engine, measured]) => {
+    const ratio = measured.at(-1)?.ratio ?? Number.NaN;
+    const text = `on ${engine}, at least ${ratioMin} of the throughput with ${large}`;
+    return target(text, ratio >= ratioMin, ratio.toFixed(2));
+  });
+  report('shop-growth', [
+    ...results.map(([engine, measured]) => ({ title: engine, lines: table(measured, small) })),
+    { title: 'Targets', lines: targets },
+    { title: 'Method', lines: method },
+  ]);
+}
+
+async function fill(shop: Shop, engine: Engine, size: number): Promise<void> {
+  const open = (service: string) =>
+    openDatabase(shop.placeOf(service), { host: nodeHost({ faultsAllowed: false }) });
+  const id = engine === 'SQLite' ? 'lower(hex(randomblob(16)))' : 'md5(random()::text)';
+  const ids = `WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${rowsPerStatement}),
+    ids AS MATERIALIZED (SELECT ${id} AS id FROM n)`;
+  await shop.order(placedOrders - ordersPerRound);
+  for (const [service, inserts] of Object.entries(fills)) {
+    await using database = await open(service);
+    for (let stored = placedOrders; stored < size; stored += rowsPerStatement) {
+      for (const insert of inserts) await sql.raw(`${ids} INSERT ${insert}`).execute(database);
+    }
+  }
+  await using mail = await open('mail');
+  const mails = sql<{ count: number }>`SELECT count(*) AS count FROM mails`;
+  while (((await mails.execute(mail)).rows[0]?.count ?? 0) < size - ordersPerRound) await setTimeout(2_000);
+  await shop.order(ordersPerRound);
+}
+
+const method = [
+  '`npm run bench -- shop-growth`. Two shops run as in [the shop benchmark](shop.md), and are loaded in',
+  `turn: medians of ${rounds} rounds of ${ordersPerRound} orders. In each, ${placedOrders} orders are placed.`,
+  'The rest are inserted by SQL, with random ids, into the tables that an order writes: orders, sagas,',
+  'events, charges and idempotency keys. The mail service handles all of those events beforehand.',
+];

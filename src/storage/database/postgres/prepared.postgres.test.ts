@@ -1,0 +1,174 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { openDatabase, sql } from '../index.ts';
+import { limits } from '../limits.ts';
+import { add, host, openNotes, removing, rowsOf, textsIn } from '../testing/open.ts';
+import { newPostgres, startPgBouncer } from '../testing/postgres/index.ts';
+
+/** A database with one connection, and another instance that changes its schema. */
+async function instances(options = {}) {
+  const { place } = await removing(newPostgres());
+  const db = await openNotes(place, { poolSize: 1, ...options });
+  const other = await openNotes(place);
+  return { place, db, change: (text) => rowsOf(other, text) };
+}
+
+const preparedIn = async (db) =>
+  (await rowsOf(db, 'SELECT statement FROM pg_prepared_statements')).map(({ statement }) => statement);
+
+const textsSql = 'select "text" from "notes" order by "id"';
+
+it('a repeated statement is prepared once, and again when it has expired', async () => {
+  let offsetMs = 0;
+  const clock = {
+    nowMs: () => host.clock.nowMs() + offsetMs,
+    wallMs: () => host.clock.wallMs(),
+    setTimer: (delayMs, fire) => host.clock.setTimer(delayMs, fire),
+  };
+  const { db } = await instances({ host: { ...host, clock } });
+  const runs = () =>
+    rowsOf(
+      db,
+      `SELECT generic_plans + custom_plans AS runs FROM pg_prepared_statements
+        WHERE statement = '${textsSql}'`,
+    );
+  const expire = async () => {
+    // In small steps, because a health check that is in flight would otherwise time out.
+    for (const endMs = offsetMs + limits.preparedMs; offsetMs < endMs; offsetMs += 250) await textsIn(db);
+  };
+  await textsIn(db);
+  const [{ name }] = await rowsOf(
+    db,
+    `SELECT name FROM pg_prepared_statements WHERE statement = '${textsSql}'`,
+  );
+  await expire();
+  await textsIn(db);
+  await textsIn(db);
+  expect(await rowsOf(db, `SELECT 1 FROM pg_prepared_statements WHERE name = '${name}'`)).toEqual([]);
+  const [only, ...others] = await runs();
+  expect([only.runs >= 2, others]).toEqual([true, []]);
+});
+
+it('the server holds a bounded number of prepared statements', async () => {
+  const { db } = await instances();
+  for (let n = 0; n < 2.5 * limits.preparedMax; n++)
+    expect(await rowsOf(db, `SELECT ${n} AS n`)).toEqual([{ n }]);
+  expect((await preparedIn(db)).length).toBeLessThanOrEqual(limits.preparedMax);
+});
+
+const ways = {
+  'outside a transaction': (db, work) => work(db),
+  'in a transaction': (db, work) => db.transaction().execute(work),
+  'in a manual transaction': async (db, work) => {
+    const tx = await db.startTransaction().execute();
+    return work(tx).finally(() => tx.commit().execute());
+  },
+};
+
+it.each(Object.keys(ways))('a statement %s follows the migrations of another instance', async (way) => {
+  for (const [migration, expected] of [
+    ['ADD COLUMN title TEXT', { id: 1, text: 'a', count: 0, title: null }],
+    ['RENAME COLUMN text TO body', { id: 1, body: 'a', count: 0 }],
+    ['ALTER COLUMN count TYPE TEXT', { id: 1, text: 'a', count: '0' }],
+  ]) {
+    const { db, change } = await instances();
+    const read = () =>
+      ways[way](db, (on) => on.selectFrom('notes').selectAll().where('count', '=', 0).execute());
+    await add(db, 'a');
+    expect([await read(), await read()]).toEqual(Array(2).fill([{ id: 1, text: 'a', count: 0 }]));
+    await change(`ALTER TABLE notes ${migration}`);
+    expect(await read()).toEqual([expected]);
+  }
+});
+
+it('a write is stored once after its prepared statement has become outdated', async () => {
+  const { db, change } = await instances();
+  const insert = (text) => db.insertInto('notes').values({ text }).returningAll().executeTakeFirst();
+  await insert('a');
+  await change('ALTER TABLE notes ADD COLUMN title TEXT');
+  expect(await insert('b')).toMatchObject({ text: 'b', title: null });
+  await rowsOf(db, 'DEALLOCATE ALL');
+  await insert('c');
+  expect(await textsIn(db)).toEqual(['a', 'b', 'c']);
+});
+
+it('a prepared statement reports its own errors', async () => {
+  const { db, change } = await instances();
+  const find = (on, name) => sql`SELECT ${name}::text::regclass::text AS name`.execute(on);
+  await add(db, 'a');
+  await expect(add(db, 'a')).rejects.toMatchObject({ code: '23505' });
+  const both = db.transaction().execute((tx) => find(tx, 'notes').then(() => find(tx, 'missing')));
+  await expect(both).rejects.toMatchObject({ code: '42P01' });
+  await textsIn(db);
+  await change('DROP TABLE notes');
+  await expect(textsIn(db)).rejects.toMatchObject({ code: '42P01' });
+});
+
+it("the literal 'now' is evaluated each time", async () => {
+  const { db } = await instances();
+  const now = () => rowsOf(db, "SELECT 'now'::timestamptz::text AS now");
+  expect(await now()).not.toEqual(await now());
+});
+
+it.each(['pgbouncer=true', 'statement_cache_size=0'])(
+  '%s turns prepared statements off',
+  async (parameter) => {
+    const { place } = await removing(newPostgres());
+    const db = await openNotes({ url: `${place.url}?${parameter}` }, { poolSize: 1 });
+    await textsIn(db);
+    expect(await preparedIn(db)).toEqual([]);
+  },
+);
+
+it('behind PgBouncer no statement is prepared, and no signal is expected', async () => {
+  const { place } = await removing(newPostgres());
+  const pooler = await removing(
+    startPgBouncer(place.url, ['pool_mode = transaction', 'default_pool_size = 1']),
+  );
+  const db = await openNotes(pooler.place);
+  db.signals.listen('topic', () => {});
+  await Promise.all(Array.from({ length: 20 }, (_, n) => add(db, `${n}`).then(() => textsIn(db))));
+  expect([await preparedIn(db), db.signals.isListening()]).toEqual([[], false]);
+});
+
+it('concurrent executions of a quick read share a connection, and fail one by one', async () => {
+  const { place } = await removing(newPostgres());
+  const db = await openNotes(place);
+  const divide = (n) => sql`SELECT pg_backend_pid() AS pid, 60 / ${n}::int AS n`.execute(db);
+  const all = (numbers) => Promise.allSettled(numbers.map(divide));
+  const pids = async () => new Set((await all([1, 2, 3, 4])).map(({ value }) => value.rows[0].pid)).size;
+  await expect.poll(pids).toBe(1);
+  const results = await all([1, 0, 3, 4]);
+  expect(results.map(({ value, reason }) => value?.rows[0].n ?? reason.code)).toEqual([
+    60,
+    '22012',
+    20,
+    15,
+  ]);
+});
+
+it('a slow read shares no connection', async () => {
+  const db = await openNotes((await removing(newPostgres())).place);
+  const slow = async () => (await rowsOf(db, 'SELECT pg_backend_pid() AS pid, pg_sleep(0.2)'))[0].pid;
+  await slow();
+  expect(new Set(await Promise.all([slow(), slow(), slow()])).size).toBe(3);
+});
+
+it('a signal reaches the other instances, also after their connections were closed', async () => {
+  const { place, db, change } = await instances();
+  const listener = await openDatabase(place, { host });
+  onTestFinished(() => listener.destroy());
+  const received = [];
+  db.signals.listen('topic', () => received.push('sender'));
+  listener.signals.listen('topic', () => received.push('listener'));
+  listener.signals.listen('another', () => received.push('another'));
+  const send = () => {
+    db.signals.send('topic');
+    return [...new Set(received.splice(0))];
+  };
+  await expect.poll(send).toEqual(['listener']);
+  await change(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+    WHERE datname = current_database() AND pid <> pg_backend_pid()`);
+  await textsIn(listener);
+  received.length = 0;
+  await expect.poll(send).toEqual(['listener']);
+});

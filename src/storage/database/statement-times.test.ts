@@ -1,0 +1,56 @@
+import { expect, it } from 'vitest';
+import { sql } from './index.ts';
+import { limits } from './limits.ts';
+import { StatementTimer } from './statement-times.ts';
+import { host, openNotes } from './testing/open.ts';
+
+it('logs a slow statement without its values, and then once a minute with the count', () => {
+  const lines = [];
+  const timer = new StatementTimer({ log: { warn: (...line) => lines.push(line) }, slowQueryMs: 100 });
+  const text = "SELECT a /* why */ FROM t\n  WHERE secret = 'hunter2' AND b IN ($1, $2, $3)";
+  for (const [durationMs, nowMs] of [
+    [99, 0],
+    [100, 0],
+    [300, 59_999],
+    [200, 60_000],
+  ])
+    timer.record(text, durationMs, nowMs);
+  const statement = 'SELECT a FROM t WHERE secret = ? AND b IN (?)';
+  expect(lines).toEqual([
+    ['slow query', { duration_ms: 100, count: 1, statement }],
+    ['slow query', { duration_ms: 200, count: 2, statement }],
+  ]);
+  expect(timer.slowest()).toEqual([{ statement, count: 4, totalMs: 699, maxMs: 300 }]);
+});
+
+it('counts inserts of any number of rows as one statement', () => {
+  const timer = new StatementTimer({});
+  for (const rows of ['($1, $2)', '($1, $2), ($3, $4)']) timer.record(`INSERT INTO t VALUES ${rows}`, 1, 0);
+  expect(timer.slowest()).toMatchObject([{ statement: 'INSERT INTO t VALUES (?)', count: 2 }]);
+});
+
+it('keeps the slowest of more statements than it can hold', () => {
+  const timer = new StatementTimer({});
+  timer.record('SELECT slow', 50, 0);
+  for (let n = 0; n < 5 * limits.timedStatementsMax; n++) timer.record(`SELECT ${n}`, 1, 0);
+  timer.record('SELECT slow', 30, 0);
+  expect(timer.slowest()).toHaveLength(limits.slowestStatementsMax);
+  expect(timer.slowest()[0]).toMatchObject({ statement: 'SELECT slow', count: 2 });
+});
+
+it('a database lists its slowest statements', async () => {
+  const db = await openNotes({ file: ':memory:' });
+  const scan = 'WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < 20000) SELECT max(i) FROM n';
+  const rows = (...texts) => texts.map((text) => ({ text, count: sql.raw(`(${scan})`) }));
+  await db.insertInto('notes').values(rows('a')).execute();
+  await db.insertInto('notes').values(rows('b')).execute();
+  expect(db.slowestStatements()).toContainEqual(
+    expect.objectContaining({ statement: expect.stringContaining('insert into "notes"'), count: 2 }),
+  );
+});
+
+it.each([0, 1.5, Number.NaN])('refuses slowQueryMs %d', async (slowQueryMs) => {
+  await expect(openNotes({ file: ':memory:' }, { host, slowQueryMs })).rejects.toThrow(
+    /slowQueryMs must be/,
+  );
+});
