@@ -4,7 +4,7 @@ import {
   encodeOutput,
   type FieldProblem,
   type Schema,
-  toJson,
+  toJsonQuickly,
 } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { StepRecord } from './core/record.ts';
@@ -32,7 +32,7 @@ export async function storableResult(schema: Schema | undefined, value: unknown)
   try {
     if (isVast(value)) throw misuse(`It has more than ${limits.valueLengthMax} fields.`);
     if (schema !== undefined) return { result: await storable(schema, value, 'It') };
-    const { json, problems } = toJson(value);
+    const { json, problems } = toJsonQuickly(value);
     // A bigint is kept as a number or a string, and an instance as its own fields, if it has any.
     const lost = problems.filter(({ field }) => isEmpty(at(json, pathOf(field))));
     return { result: await storable(undefined, json, 'It'), ...(lost.length > 0 && { lost }) };

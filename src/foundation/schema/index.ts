@@ -25,6 +25,7 @@ export { differenceOf } from './difference.ts';
 export { encodeInput } from './input.ts';
 export { type Json, toJson } from './json.ts';
 export { type Arrived, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
+export { toJsonQuickly } from './plain-json.ts';
 export {
   describeProblems,
   type FieldProblem,

@@ -2,6 +2,7 @@ import { validateJson } from './dates.ts';
 import { differenceOf } from './difference.ts';
 import { isObject, toJson } from './json.ts';
 import { limits } from './limits.ts';
+import { toJsonQuickly } from './plain-json.ts';
 import { type FieldProblem, type Path, problemAt, type Schema } from './schema.ts';
 
 export type EncodedInput<T> =
@@ -24,7 +25,7 @@ export async function encodeInput<T>(schema: Schema<unknown, T>, given: unknown)
     const path = differenceOf(value ?? null, back.value ?? null, false);
     return path && [problemAt(path, changed)];
   };
-  const output = toJson(value);
+  const output = toJsonQuickly(value);
   if ((await problemsWith(output.json ?? null)) === undefined) return { value, json: output.json ?? null };
   const input = toJson(given);
   let problems: readonly FieldProblem[] | undefined;

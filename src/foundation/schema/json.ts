@@ -39,12 +39,6 @@ export const hasToJson = (value: unknown): value is { toJSON(): unknown } =>
  * `dropsMethods`, an instance of a class that has public fields is those fields.
  */
 export function toJson(value: unknown, dropsMethods = false): Converted {
-  try {
-    const json = plainCopy(value, 0);
-    if (json !== undefined) return { json, problems: [] };
-  } catch {
-    // The field whose getter throws is named below.
-  }
   const problems: FieldProblem[] = [];
   const path: PropertyKey[] = [];
   const ancestors = new Set<unknown>();
@@ -100,35 +94,6 @@ export function toJson(value: unknown, dropsMethods = false): Converted {
     }
   };
   return { json: convert(() => value, {}), problems };
-}
-
-/** The usual case, several times faster. Returns undefined at anything that may be a problem. */
-function plainCopy(value: unknown, depth: number): unknown {
-  if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value;
-  if (!isObject(value)) return Number.isFinite(value) ? (value as number) + 0 : undefined;
-  const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype === Date.prototype && !Object.hasOwn(value, 'toJSON'))
-    return (value as never as Date).toJSON() ?? undefined;
-  if (depth >= limits.plainDepthMax || 'toJSON' in value) return undefined;
-  if (Array.isArray(value)) {
-    const items: unknown[] = [];
-    for (const item of value) {
-      const each = plainCopy(item, depth + 1);
-      if (each === undefined) return undefined;
-      items.push(each);
-    }
-    return items;
-  }
-  if (prototype !== Object.prototype && prototype !== null) return undefined;
-  const copy: Fields = {};
-  for (const key of Object.keys(value)) {
-    const field = value[key];
-    if (field === undefined) continue;
-    const each = plainCopy(field, depth + 1);
-    if (each === undefined || key === '__proto__') return undefined;
-    copy[key] = each;
-  }
-  return copy;
 }
 
 function scalarOf(value: unknown, report: (what: string) => undefined): unknown {

@@ -1,6 +1,7 @@
 import { restoreDates, validateJson } from './dates.ts';
 import { differenceOf } from './difference.ts';
 import { type Json, toJson } from './json.ts';
+import { toJsonQuickly } from './plain-json.ts';
 import { type OutputOf, problemAt, type Schema, type Validated } from './schema.ts';
 
 export type WithDates<S extends Schema> = Pick<S, '~standard'> & {
@@ -35,7 +36,7 @@ export async function encodeOutput(
 ): Promise<Validated<unknown>> {
   const checked = schema === undefined ? { value: given } : await validateJson(schema, given);
   if (checked.problems !== undefined) return checked;
-  const { json, problems } = toJson(checked.value);
+  const { json, problems } = toJsonQuickly(checked.value);
   if (problems.length > 0) {
     // A class instance may be sent as its fields alone, unless the schema requires the class.
     const isEntity = schema !== undefined && toJson(checked.value, true).problems.length === 0;

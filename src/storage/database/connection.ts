@@ -29,10 +29,6 @@ export interface ConnectionOptions extends Pick<BeginOptions, 'kind'> {
 export class Connection implements DatabaseConnection {
   readonly #options: ConnectionOptions;
   #session: Session | undefined;
-  /** Set once a transaction accepts no more statements. */
-  #end: 'committed' | 'rolled back' | undefined;
-  /** The transaction's last statement, until it has finished. Its statements run one after the other. */
-  #last: Promise<unknown> | undefined;
   /** A failed statement fails the whole transaction on both engines, even if the caller catches it. */
   #failure: unknown;
   /** The catalog to restore if a transaction that changed the schema does not commit. */
@@ -43,7 +39,6 @@ export class Connection implements DatabaseConnection {
   }
 
   executeQuery<R>(statement: Statement): Promise<QueryResult<R>> {
-    if (this.#end !== undefined) return Promise.reject(new Error(`Transaction is already ${this.#end}`));
     const { host, telemetry } = this.#options;
     const operation = operationOf(statement.sql);
     const session = this.#session;
@@ -51,16 +46,7 @@ export class Connection implements DatabaseConnection {
       session === undefined
         ? withRetries(host, () => this.#standalone(statement, operation), telemetry.countRetry)
         : this.#inTransaction(session, statement, operation);
-    const measured = () => telemetry.measure(operation, statement, run) as Promise<QueryResult<R>>;
-    if (session === undefined) return measured();
-    const result = this.#last === undefined ? measured() : this.#last.then(measured);
-    const finished = (): void => {
-      if (this.#last === last) this.#last = undefined;
-    };
-    const last = result.then(finished, finished);
-    this.#last = last;
-    // A promise of its own, so that a rejection that the caller ignores is still reported.
-    return result.then();
+    return telemetry.measure(operation, statement, run) as Promise<QueryResult<R>>;
   }
 
   streamQuery(): never {
@@ -88,8 +74,6 @@ export class Connection implements DatabaseConnection {
   }
 
   async commit(): Promise<void> {
-    this.#end = 'committed';
-    if (this.#last !== undefined) await this.#last;
     if (this.#failure !== undefined) {
       await this.rollback();
       throw this.#failure;
@@ -101,8 +85,6 @@ export class Connection implements DatabaseConnection {
   }
 
   async rollback(): Promise<void> {
-    this.#end = 'rolled back';
-    if (this.#last !== undefined) await this.#last;
     const session = this.#session;
     this.#session = undefined;
     if (this.#tablesBefore !== undefined) this.#options.catalog.tables = this.#tablesBefore;

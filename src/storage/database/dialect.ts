@@ -1,5 +1,6 @@
 import {
   CompiledQuery,
+  type ConnectionProvider,
   type DatabaseConnection,
   DefaultQueryExecutor,
   type Dialect,
@@ -20,6 +21,7 @@ import { compilers } from './values/compiler.ts';
 /** What a Kysely instance or transaction is built from. */
 export interface Props extends KyselyProps {
   readonly executor: Executor;
+  connect(): Connection;
 }
 
 /** Returns the props of a Kysely instance that sends its statements to an engine. */
@@ -36,41 +38,42 @@ export function propsOf(options: ConnectionOptions, plugins: KyselyPlugin[] = []
     createIntrospector: (db) =>
       system === 'sqlite' ? new SqliteIntrospector(db) : new PostgresIntrospector(db),
   };
-  const executor = new Executor(compiler, adapter, connect, plugins);
-  return { config: { dialect, plugins }, dialect, driver, executor };
+  const executor = new Executor(compiler, adapter, { provideConnection: (use) => use(connect()) }, plugins);
+  return { config: { dialect, plugins }, dialect, driver, executor, connect };
 }
 
-/** Skips Kysely's layers of connection providers where it can. They cost more than a small statement. */
+/** Skips Kysely's layers of promises where it can. They cost more than a small statement. */
 class Executor extends DefaultQueryExecutor {
-  readonly connect: () => Connection;
   readonly #compiler: QueryCompiler;
+  readonly #provider: ConnectionProvider;
 
   constructor(
     compiler: QueryCompiler,
     adapter: Executor['adapter'],
-    connect: () => Connection,
+    provider: ConnectionProvider,
     plugins: readonly KyselyPlugin[],
   ) {
-    super(compiler, adapter, { provideConnection: (use) => use(connect()) }, [...plugins]);
-    this.connect = connect;
+    super(compiler, adapter, provider, [...plugins]);
     this.#compiler = compiler;
-  }
-
-  /** Returns an executor that sends all statements to one connection. */
-  on(connection: Connection): Executor {
-    return new Executor(this.#compiler, this.adapter, () => connection, this.plugins);
+    this.#provider = provider;
   }
 
   override executeQuery<R>(
     query: CompiledQuery,
     options?: { signal?: AbortSignal },
   ): Promise<QueryResult<R>> {
-    const isPlain = this.plugins.length === 0 && options?.signal === undefined;
-    return isPlain ? this.connect().executeQuery(query) : super.executeQuery(query, options);
+    if (this.plugins.length > 0 || options?.signal !== undefined) return super.executeQuery(query, options);
+    return this.#provider.provideConnection((connection) => connection.executeQuery(query));
+  }
+
+  override withConnectionProvider(provider: ConnectionProvider): Executor {
+    return new Executor(this.#compiler, this.adapter, provider, this.plugins);
   }
 
   override withoutPlugins(): Executor {
-    return this.plugins.length === 0 ? this : new Executor(this.#compiler, this.adapter, this.connect, []);
+    return this.plugins.length === 0
+      ? this
+      : new Executor(this.#compiler, this.adapter, this.#provider, []);
   }
 }
 

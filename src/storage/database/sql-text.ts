@@ -48,4 +48,8 @@ export function tokensOf(sql: string): readonly string[] {
   return tokens.at(-1) === ';' ? tokens.slice(0, -1) : tokens;
 }
 
+/** Whether a statement uses one of the platform's own tables. */
+export const isOwnStatement = (sql: string): boolean =>
+  /\b(from|into|update|table|exists|on) "?holdfast_/i.test(sql);
+
 export const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;

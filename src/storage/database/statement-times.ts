@@ -1,6 +1,6 @@
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import { limits } from './limits.ts';
-import { shapeOf } from './sql-text.ts';
+import { isOwnStatement, shapeOf } from './sql-text.ts';
 
 /** The durations of one statement in one instance, including retries and waits for locks and connections. */
 export interface StatementTimes {
@@ -25,6 +25,8 @@ interface Entry {
   slowCount: number;
   quietUntilMs: number;
 }
+
+const historyOrCatalog = /\b(schema_versions|sqlite_master|pg_advisory_\w+|to_regclass)\b/;
 
 const slowestFirst = (left: Entry, right: Entry): number =>
   right.totalMs / right.count - left.totalMs / left.count;
@@ -57,8 +59,12 @@ export class StatementTimer {
     entry.quietUntilMs = nowMs + limits.slowQueryQuietMs;
   }
 
+  /** The platform's own statements are left out, since they would hide those that can be changed. */
   slowest(): StatementTimes[] {
-    const entries = [...this.#byShape.values()].sort(slowestFirst).slice(0, limits.slowestStatementsMax);
+    const entries = [...this.#byShape.values()]
+      .filter(({ statement }) => !isOwnStatement(statement) && !historyOrCatalog.test(statement))
+      .sort(slowestFirst)
+      .slice(0, limits.slowestStatementsMax);
     return entries.map(({ statement, count, totalMs, maxMs }) => ({ statement, count, totalMs, maxMs }));
   }
 

@@ -13,6 +13,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Props } from './dialect.ts';
 import { withoutDrizzleWrapper } from './drizzle.ts';
 import type { Enqueuer, JobTable } from './enqueuer.ts';
+import { StatementQueue } from './statement-queue.ts';
 
 interface WithPlugins {
   withoutPlugins(): unknown;
@@ -119,22 +120,21 @@ export class RetryingTransactionBuilder<Tables> extends TransactionBuilder<Table
 
   async #attempt<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
     validateTransactionSettings(this.#settings);
-    const { config, dialect, driver, executor } = this.#props;
-    const connection = executor.connect();
-    const tx = new KyselyTransaction<Tables>({
-      config,
-      dialect,
-      driver,
-      executor: executor.on(connection),
-    });
+    const { config, dialect, driver, connect } = this.#props;
+    const connection = connect();
+    const queue = new StatementQueue(connection);
+    const executor = this.#props.executor.withConnectionProvider(queue);
+    const tx = new KyselyTransaction<Tables>({ config, dialect, driver, executor });
     const writes: Writes = { onCommit: [] };
     await connection.begin({ ...this.#settings, isRetried: true });
     let value: T;
     try {
       value = await work(extend(tx, this.#parts, writes));
       if (writes.last !== undefined) await writes.last;
+      await queue.close('commit');
       await connection.commit();
     } catch (error) {
+      await queue.close('rollback');
       await connection.rollback();
       throw withoutDrizzleWrapper(error);
     }

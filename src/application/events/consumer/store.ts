@@ -55,14 +55,15 @@ export class PartitionStore {
   async save(tx: Kysely<Tables>, row: CursorRow): Promise<void> {
     const { service, consumer, part, parts, source, stream, position, version, mark, lost } = row;
     // An UPDATE would scan this small table, and so conflict with every other serializable consumer.
-    const { numAffectedRows } = await sql`INSERT INTO holdfast_event_cursors
+    // A row that a restore has removed is inserted with version -1, and so is stale too.
+    const { rows } = await sql<{ version: number }>`INSERT INTO holdfast_event_cursors
       (service, consumer, part, parts, source, stream, position, version, mark, lost)
-      VALUES (${service}, ${consumer}, ${part}, ${parts}, ${source}, ${stream}, ${position}, ${version},
+      VALUES (${service}, ${consumer}, ${part}, ${parts}, ${source}, ${stream}, ${position}, -1,
         ${mark}, ${lost})
       ON CONFLICT (service, consumer, part) DO UPDATE SET stream = excluded.stream,
-        position = excluded.position, version = excluded.version, mark = excluded.mark, lost = excluded.lost
-      WHERE holdfast_event_cursors.version = excluded.version - 1`.execute(tx);
-    if (numAffectedRows !== 1n) throw new StaleCursor();
+        position = excluded.position, version = ${version}, mark = excluded.mark, lost = excluded.lost
+      WHERE holdfast_event_cursors.version = ${version - 1} RETURNING version`.execute(tx);
+    if (rows[0]?.version !== version) throw new StaleCursor();
   }
 
   addReceipt(tx: Kysely<Tables>, events: readonly StoredEvent[]): Promise<void> {

@@ -1,5 +1,5 @@
 /** Updates a transaction record with what only this program's definition of the transaction knows. */
-import { decodeOutput, toJson } from '../../../foundation/schema/index.ts';
+import { decodeOutput, toJsonQuickly } from '../../../foundation/schema/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { currentStep, resume as resumeSaga, settle } from '../core/saga.ts';
@@ -99,7 +99,7 @@ function contextWith(
 }
 
 /** A step that modifies its input or a result must not change what is stored. */
-const copyOf = (json: unknown): unknown => (json === undefined ? undefined : toJson(json).json);
+const copyOf = (json: unknown): unknown => (json === undefined ? undefined : toJsonQuickly(json).json);
 
 function storedResults({ steps }: TransactionRecord): Record<string, unknown> {
   const results = {};

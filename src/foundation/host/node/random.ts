@@ -25,7 +25,8 @@ export class NodeRandom implements Random {
   }
 
   bytes(count: number): Uint8Array {
-    if (count > batchBytes) return randomFillSync(new Uint8Array(count));
+    const fits = Number.isInteger(count) && count >= 0 && count <= batchBytes;
+    if (!fits) return randomFillSync(new Uint8Array(count));
     if (this.#used + count > batchBytes) this.#refill();
     const start = this.#used;
     this.#used += count;

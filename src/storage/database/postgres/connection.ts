@@ -20,7 +20,8 @@ export class PostgresConnection {
   readonly #timeoutMs: number;
   /** Undefined if statements are sent without a name. */
   #statements: PreparedStatements | undefined;
-  #inFlight = 0;
+  /** The queries that have no response yet, oldest first. */
+  readonly #inFlight: (string | StatementQuery)[] = [];
   #responseDueMs = 0;
   /** One timer for all statements, which is cheaper than `pg`'s timer for each. */
   #watchdog: Timer | undefined;
@@ -32,6 +33,10 @@ export class PostgresConnection {
     // Without a listener the event would end the process.
     client.on('error', (error) => {
       this.failure ??= error;
+    });
+    this.#client.connection.on('parameterDescription', ({ dataTypeIDs }) => {
+      const [query] = this.#inFlight;
+      if (query instanceof StatementQuery) query.handleParameterDescription(dataTypeIDs);
     });
     client.once('end', () => this.#watchdog?.cancel());
   }
@@ -110,12 +115,13 @@ export class PostgresConnection {
     done: (error: Error | null, result: pg.QueryResult) => void,
   ): void {
     if (this.failure !== undefined) throw this.failure;
-    this.#inFlight += 1;
+    this.#inFlight.push(query);
     this.#responseDueMs = this.#clock.nowMs() + timeoutMs;
     if (this.#watchdog === undefined) this.#watch();
     this.#client.query(query as string, (error, result) => {
+      this.#inFlight.splice(this.#inFlight.indexOf(query), 1);
       // The server begins with the next statement only now.
-      if (--this.#inFlight > 0) this.#responseDueMs = this.#clock.nowMs() + timeoutMs;
+      if (this.#inFlight.length > 0) this.#responseDueMs = this.#clock.nowMs() + timeoutMs;
       done(error, result);
     });
   }
@@ -123,7 +129,7 @@ export class PostgresConnection {
   #watch(): void {
     this.#watchdog = this.#clock.setTimer(limits.watchdogMs, () => {
       this.#watchdog = undefined;
-      if (this.#inFlight === 0) return;
+      if (this.#inFlight.length === 0) return;
       if (this.#clock.nowMs() < this.#responseDueMs) this.#watch();
       else this.abort(new Error('Connection terminated: the server did not respond in time'));
     });

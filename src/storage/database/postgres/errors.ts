@@ -24,11 +24,13 @@ export function failureOf(error: unknown): Failure {
 const outdated = new WeakSet<Error>();
 
 /**
- * Takes the error of a prepared statement that has succeeded before. If its result type has changed, its name
- * is unknown, or it is invalid (class 42 but for privileges), it may succeed when it is parsed again.
+ * Takes the error of a prepared statement that has succeeded before. It may succeed when it is parsed again
+ * if its result type has changed, its name is unknown, or its parameters no longer fit the columns' types.
  */
 export function markOutdated(error: Error): void {
-  if (/^(0A000|26000|42(?!501))/.test(String((error as { code?: unknown }).code))) outdated.add(error);
+  const { code, routine } = error as { code?: unknown; routine?: unknown };
+  if (routine === 'RevalidateCachedQuery' || /^(26000|42(804|883|725|846|P08))$/.test(String(code)))
+    outdated.add(error);
 }
 
 export const isOutdated = (error: unknown): boolean => outdated.has(error as Error);

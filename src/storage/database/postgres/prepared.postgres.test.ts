@@ -7,9 +7,19 @@ import { newPostgres, startPgBouncer } from '../testing/postgres/index.ts';
 /** A database with one connection, and another instance that changes its schema. */
 async function instances(options = {}) {
   const { place } = await removing(newPostgres());
-  const db = await openNotes(place, { poolSize: 1, ...options });
+  const db = await openNotes(place, { poolSize: 1, host: stoppedHost(), ...options });
   const other = await openNotes(place);
   return { place, db, change: (text) => rowsOf(other, text) };
+}
+
+/** A host whose clock stands still until `time.ms` is changed, so that load on the machine has no effect. */
+function stoppedHost(time = { ms: 0 }) {
+  const clock = {
+    nowMs: () => time.ms,
+    wallMs: () => host.clock.wallMs(),
+    setTimer: (delayMs, fire) => host.clock.setTimer(delayMs, fire),
+  };
+  return { ...host, clock };
 }
 
 const preparedIn = async (db) =>
@@ -18,34 +28,25 @@ const preparedIn = async (db) =>
 const textsSql = 'select "text" from "notes" order by "id"';
 
 it('a repeated statement is prepared once, and again when it has expired', async () => {
-  let offsetMs = 0;
-  const clock = {
-    nowMs: () => host.clock.nowMs() + offsetMs,
-    wallMs: () => host.clock.wallMs(),
-    setTimer: (delayMs, fire) => host.clock.setTimer(delayMs, fire),
-  };
-  const { db } = await instances({ host: { ...host, clock } });
+  const time = { ms: 0 };
+  const { db } = await instances({ host: stoppedHost(time) });
   const runs = () =>
     rowsOf(
       db,
       `SELECT generic_plans + custom_plans AS runs FROM pg_prepared_statements
         WHERE statement = '${textsSql}'`,
     );
-  const expire = async () => {
-    // In small steps, because a health check that is in flight would otherwise time out.
-    for (const endMs = offsetMs + limits.preparedMs; offsetMs < endMs; offsetMs += 250) await textsIn(db);
-  };
   await textsIn(db);
   const [{ name }] = await rowsOf(
     db,
     `SELECT name FROM pg_prepared_statements WHERE statement = '${textsSql}'`,
   );
-  await expire();
+  time.ms += limits.preparedMs;
   await textsIn(db);
   await textsIn(db);
   expect(await rowsOf(db, `SELECT 1 FROM pg_prepared_statements WHERE name = '${name}'`)).toEqual([]);
   const [only, ...others] = await runs();
-  expect([only.runs >= 2, others]).toEqual([true, []]);
+  expect([only, others]).toEqual([{ runs: 2 }, []]);
 });
 
 it('the server holds a bounded number of prepared statements', async () => {
@@ -91,6 +92,68 @@ it('a write is stored once after its prepared statement has become outdated', as
   expect(await textsIn(db)).toEqual(['a', 'b', 'c']);
 });
 
+it.each([
+  ['INTEGER', 5, 'TEXT', '007', '007'],
+  ['INTEGER', 5, 'TEXT', 'x1', 'x1'],
+  ['INTEGER', 5, 'BIGINT', 2 ** 40, 2 ** 40],
+  ['INTEGER', 5, 'NUMERIC', 1.5, '1.5'],
+  ['REAL', 0.5, 'DOUBLE PRECISION', 0.1, 0.1],
+  ['TEXT', '5', 'INTEGER', '007', 7],
+  ['JSONB', '1', 'TEXT', '{"b":1,"a":2}', '{"b":1,"a":2}'],
+])(
+  'a column changed from %s (with %j) to %s stores %j as %j',
+  async (before, first, after, value, stored) => {
+    const { db, change } = await instances();
+    await change(`CREATE TABLE cells (value ${before})`);
+    const insert = (each) => sql`INSERT INTO cells VALUES (${each})`.execute(db);
+    await insert(first);
+    await insert(first);
+    await change(`ALTER TABLE cells ALTER value TYPE ${after} USING value::text::${after}`);
+    await insert(value);
+    expect((await change('SELECT value FROM cells')).at(-1)).toEqual({ value: stored });
+  },
+);
+
+it('a statement with exact parameters is executed by name', async () => {
+  const { db } = await instances();
+  for (const text of ['a', 'b', 'c']) await db.insertInto('notes').values({ text, count: 2 }).execute();
+  const runs = `SELECT generic_plans + custom_plans AS runs FROM pg_prepared_statements
+    WHERE statement LIKE 'insert into "notes"%'`;
+  expect(await rowsOf(db, runs)).toEqual([{ runs: 3 }]);
+});
+
+it('a time literal follows the time zone of its transaction', async () => {
+  const { db } = await instances();
+  const midnightIn = (zone) =>
+    db.transaction().execute(async (tx) => {
+      await rowsOf(tx, `SET LOCAL TIME ZONE '${zone}'`);
+      return (await rowsOf(tx, "SELECT '2020-01-01 00:00'::timestamptz AS at"))[0].at;
+    });
+  expect((await midnightIn('UTC')) - (await midnightIn('Asia/Tokyo'))).toBe(9 * 3_600_000);
+});
+
+it('a transaction sees the code of an error that its input causes', async () => {
+  const { db } = await instances();
+  const search = (text) =>
+    db
+      .transaction()
+      .execute((tx) =>
+        sql`SELECT to_tsquery(${text})`.execute(tx).catch(({ code }) => Promise.reject(code)),
+      );
+  await search('a');
+  await expect(search('a b &')).rejects.toBe('42601');
+});
+
+it('the reads of a group fail with the first that times out', async () => {
+  const { db } = await instances({ statementTimeoutMs: 500 });
+  const sleep = (seconds) => sql`SELECT pg_sleep(${seconds}::int)`.execute(db);
+  await sleep(0);
+  const results = await Promise.allSettled([5, 5, 5].map(sleep));
+  const [first, ...others] = results.map(({ reason }) => reason.cause);
+  expect(first.code).toBe('57014');
+  for (const cause of others) expect(cause).toBe(first);
+});
+
 it('a prepared statement reports its own errors', async () => {
   const { db, change } = await instances();
   const find = (on, name) => sql`SELECT ${name}::text::regclass::text AS name`.execute(on);
@@ -132,11 +195,12 @@ it('behind PgBouncer no statement is prepared, and no signal is expected', async
 
 it('concurrent executions of a quick read share a connection, and fail one by one', async () => {
   const { place } = await removing(newPostgres());
-  const db = await openNotes(place);
+  const db = await openNotes(place, { host: stoppedHost() });
   const divide = (n) => sql`SELECT pg_backend_pid() AS pid, 60 / ${n}::int AS n`.execute(db);
   const all = (numbers) => Promise.allSettled(numbers.map(divide));
   const pids = async () => new Set((await all([1, 2, 3, 4])).map(({ value }) => value.rows[0].pid)).size;
-  await expect.poll(pids).toBe(1);
+  await divide(1);
+  expect(await pids()).toBe(1);
   const results = await all([1, 0, 3, 4]);
   expect(results.map(({ value, reason }) => value?.rows[0].n ?? reason.code)).toEqual([
     60,
@@ -154,7 +218,7 @@ it('a slow read shares no connection', async () => {
 });
 
 it('a signal reaches the other instances, also after their connections were closed', async () => {
-  const { place, db, change } = await instances();
+  const { place, db, change } = await instances({ host });
   const listener = await openDatabase(place, { host });
   onTestFinished(() => listener.destroy());
   const received = [];

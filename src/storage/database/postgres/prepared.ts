@@ -1,25 +1,12 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
 import { operationOf } from '../operation.ts';
-import type { Columns } from './columns.ts';
+import { PreparedStatement } from './prepared-statement.ts';
 
-export interface Prepared {
-  readonly name: string;
-  readonly text: string;
-  /** The columns of the result. They are set once the statement has succeeded, and so exists. */
-  columns?: Columns;
-}
-
-/** The server would evaluate these literals once, when it parses the statement. */
-const relativeTime = /'\s*(now|today|tomorrow|yesterday)/i;
-
-/**
- * The named statements of one connection. The server replans them after a schema change, but keeps the types
- * of their parameters, and keeps a plan that it made for a smaller table. So they are discarded often.
- */
+/** The named statements of one connection. They expire, or a plan for a smaller table would stay in use. */
 export class PreparedStatements {
   readonly #clock: Clock;
-  readonly #byText = new Map<string, Prepared>();
+  readonly #byText = new Map<string, PreparedStatement>();
   #discarded: string[] = [];
   #count = 0;
   #length = 0;
@@ -29,23 +16,22 @@ export class PreparedStatements {
     this.#clock = clock;
   }
 
-  get(text: string): Prepared | undefined {
-    const prepared = this.#byText.get(text);
-    return prepared?.columns === undefined ? undefined : prepared;
+  get(text: string): PreparedStatement | undefined {
+    return this.#byText.get(text);
   }
 
-  /** Returns undefined if the statement is unsuitable, or is being prepared. */
-  add(text: string): Prepared | undefined {
+  /** Returns undefined if the statement is unsuitable. */
+  add(text: string): PreparedStatement | undefined {
     const { name, kind } = operationOf(text);
-    if (this.#byText.has(text) || (kind === 'other' && name !== 'BEGIN')) return undefined;
-    if (text.length > limits.preparedLengthMax / 10 || relativeTime.test(text)) return undefined;
-    const prepared = { name: `holdfast_${this.#count++}`, text };
+    if ((kind === 'other' && name !== 'BEGIN') || text.length > limits.preparedLengthMax / 10)
+      return undefined;
+    const prepared = new PreparedStatement(`holdfast_${this.#count++}`, text);
     this.#byText.set(text, prepared);
     this.#length += text.length;
     return prepared;
   }
 
-  discard(prepared: Prepared): void {
+  discard(prepared: PreparedStatement): void {
     if (this.#byText.get(prepared.text) !== prepared) return;
     this.#byText.delete(prepared.text);
     this.#discarded.push(prepared.name);

@@ -1,7 +1,8 @@
 import pg from 'pg';
 import type { Statement } from '../engine.ts';
 import { Columns } from './columns.ts';
-import type { Prepared, PreparedStatements } from './prepared.ts';
+import type { PreparedStatements } from './prepared.ts';
+import type { PreparedStatement } from './prepared-statement.ts';
 
 /** In pipeline mode `pg` accepts only subclasses of its Query, and calls their methods named `handle...`. */
 const Query = pg.Query as unknown as new (text: string) => { queryMode: string };
@@ -41,8 +42,8 @@ export class StatementQuery extends Query {
   readonly #opening: Opening;
   readonly #statements: PreparedStatements | undefined;
   /** The prepared statements that this query creates. */
-  readonly #parsed: Prepared[] = [];
-  #own: Prepared | undefined;
+  readonly #parsed: PreparedStatement[] = [];
+  #own: PreparedStatement | undefined;
 
   /** Throws if a parameter cannot be converted. */
   constructor(statement: Statement, opening = noOpening, statements?: PreparedStatements) {
@@ -74,7 +75,7 @@ export class StatementQuery extends Query {
     // The server refuses a prepared statement whose columns have changed, so they are requested only once.
     const columns = this.#own?.columns;
     if (columns !== undefined && columns.rawRows === this.#statement.rawRows) this.columns = columns;
-    else connection.describe({ type: 'P' }, true);
+    else connection.describe(this.#own ? { type: 'S', name: this.#own.name } : { type: 'P' }, true);
     connection.execute({}, true);
     connection.sync();
   }
@@ -87,6 +88,11 @@ export class StatementQuery extends Query {
   /** The server may or may not have the new statements, and a reused one may be the cause. */
   failed(): void {
     for (const prepared of [...this.#parsed, this.#own]) if (prepared) this.#statements?.discard(prepared);
+  }
+
+  /** `pg` does not pass this message on by itself. */
+  handleParameterDescription(types: readonly number[]): void {
+    if (this.#own !== undefined) this.#own.parameterTypes = types;
   }
 
   handleRowDescription({ fields }: { readonly fields: readonly pg.FieldDef[] }): void {
@@ -107,13 +113,18 @@ export class StatementQuery extends Query {
     else this.#opening.completed++;
   }
 
-  #bind(connection: pg.Connection, text: string, values: string[]): Prepared | undefined {
+  /** Returns the named statement that it has used, if any. */
+  #bind(connection: pg.Connection, text: string, values: string[]): PreparedStatement | undefined {
     const known = this.#statements?.get(text);
-    const prepared = known ?? this.#statements?.add(text);
-    const name = prepared?.name ?? '';
-    if (known === undefined) connection.parse({ name, text, types: [] }, true);
-    if (prepared !== known) this.#parsed.push(prepared as Prepared);
+    if (known?.accepts(values)) {
+      connection.bind({ statement: known.name, values }, true);
+      return known;
+    }
+    const added = known === undefined ? this.#statements?.add(text) : undefined;
+    if (added !== undefined) this.#parsed.push(added);
+    const name = added?.name ?? '';
+    connection.parse({ name, text, types: [] }, true);
     connection.bind({ statement: name, values }, true);
-    return prepared;
+    return added;
   }
 }

@@ -53,16 +53,25 @@ export class ReadGroups {
     }
     const startMs = this.#clock.nowMs();
     let [left, isBroken] = [reads.length, false];
+    /** Set after a timeout. The reads behind it fail too, and do not each wait as long again. */
+    let refusal: unknown;
     const send = async (statement: Statement): Promise<Result> => {
       try {
         return await server.query(connection, statement, retried);
       } catch (error) {
-        isBroken ||= failureOf(error) === 'connection';
-        throw server.translate(error, { isWrite: false });
+        const failure = failureOf(error);
+        isBroken ||= failure === 'connection';
+        if (failure === 'refused') refusal ??= error;
+        throw server.translate(failure === 'connection' ? (refusal ?? error) : error, { isWrite: false });
       } finally {
+        const tookMs = this.#clock.nowMs() - startMs;
         if (--left === 0) {
           connection.release(isBroken);
-          if (!connection.isProxied) this.#resize(sql, (this.#clock.nowMs() - startMs) / reads.length);
+          if (!connection.isProxied) this.#resize(sql, tookMs / reads.length);
+        } else if (refusal !== undefined || tookMs > limits.groupedReadsMsMax) {
+          // Unless there was a timeout, the others are then retried separately.
+          isBroken = true;
+          connection.abort();
         }
       }
     };

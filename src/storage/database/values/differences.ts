@@ -1,7 +1,7 @@
 import { isDate } from 'node:util/types';
 import type { Result, Statement } from '../engine.ts';
 import { limits } from '../limits.ts';
-import { mapSql, outlineOf, shapeOf } from '../sql-text.ts';
+import { isOwnStatement, mapSql, outlineOf, shapeOf } from '../sql-text.ts';
 import type { Warn } from '../warnings.ts';
 import type { Catalog, Column } from './catalog.ts';
 import { isTimestampText, placeholders } from './types.ts';
@@ -81,7 +81,7 @@ export class Differences {
     const done = { count: limits.checksPerStatementMax };
     if (this.#checks.size >= limits.checkedStatementsMax) return done;
     // The platform's own statements are tested on both databases.
-    const isOwn = /\b(from|into|update|table|exists|on) "?holdfast_/i.test(sql);
+    const isOwn = isOwnStatement(sql);
     const shape = isOwn ? sql : shapeOf(sql);
     const checks = this.#checks.get(shape) ?? (isOwn ? done : { count: 0 });
     this.#checks.set(shape, checks).set(sql, checks);

@@ -1,0 +1,54 @@
+import pg from 'pg';
+import { isOwnStatement, mapSql } from '../sql-text.ts';
+import type { Columns } from './columns.ts';
+
+const { BOOL, INT2, INT4, INT8, TEXT, VARCHAR, UUID } = pg.types.builtins;
+
+const isInteger = (bound: number) => (text: string) =>
+  /^(0|-?[1-9]\d*)$/.test(text) && Math.abs(Number(text)) < bound;
+
+/** By parameter type, the test of whether converting a text to that type loses nothing. */
+const isExactBy: ReadonlyMap<number, (text: string) => boolean> = new Map([
+  [TEXT, () => true],
+  [VARCHAR, () => true],
+  [INT2, isInteger(2 ** 15)],
+  [INT4, isInteger(2 ** 31)],
+  [INT8, isInteger(2 ** 63)],
+  [BOOL, (text) => text === 'true' || text === 'false'],
+  [UUID, (text) => /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/.test(text)],
+]);
+
+/** A statement that has a name on one connection. */
+export class PreparedStatement {
+  readonly name: string;
+  readonly text: string;
+  /** The columns of the result. They are set once the statement has succeeded, and so exists. */
+  columns: Columns | undefined;
+  /** The types that the server has inferred for the parameters. */
+  parameterTypes: readonly number[] = [];
+  readonly #isOwn: boolean;
+  #hasTimeLiteral = false;
+
+  constructor(name: string, text: string) {
+    this.name = name;
+    this.text = text;
+    this.#isOwn = isOwnStatement(text);
+    mapSql(text, String, (quoted) => {
+      this.#hasTimeLiteral ||= /^[eE]?['$].*(\d|now|today|tomorrow|yesterday)/is.test(quoted);
+      return quoted;
+    });
+  }
+
+  /**
+   * Whether executing it by name means the same as parsing it again. The server has evaluated its literals
+   * once, at that time and in that time zone. It also keeps the parameter types when a migration changes a
+   * column, so '007' for a former INTEGER would be stored as '7'. The platform's own columns never change.
+   */
+  accepts(values: readonly (string | Buffer | null)[]): boolean {
+    if (this.columns === undefined || this.#hasTimeLiteral) return false;
+    const isExact = (value: string | Buffer | null, index: number): boolean =>
+      value === null ||
+      (typeof value === 'string' && isExactBy.get(this.parameterTypes[index] ?? 0)?.(value) === true);
+    return this.#isOwn || values.every(isExact);
+  }
+}

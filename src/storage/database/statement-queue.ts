@@ -1,0 +1,34 @@
+import { CommittedTransactionError, type ConnectionProvider, type DatabaseConnection } from 'kysely';
+
+/** Lends a transaction's connection to one statement at a time, in the order of their calls. */
+export class StatementQueue implements ConnectionProvider {
+  readonly #connection: DatabaseConnection;
+  /** Resolves when the last statement has finished. Undefined while none is running. */
+  #last: Promise<void> | undefined;
+  #end: 'commit' | 'rollback' | undefined;
+
+  constructor(connection: DatabaseConnection) {
+    this.#connection = connection;
+  }
+
+  async provideConnection<T>(use: (connection: DatabaseConnection) => Promise<T>): Promise<T> {
+    if (this.#end === 'commit') throw new CommittedTransactionError();
+    const earlier = this.#last;
+    const { promise: own, resolve } = Promise.withResolvers<void>();
+    this.#last = own;
+    try {
+      if (earlier !== undefined) await earlier;
+      if (this.#end === 'rollback') throw new Error('Transaction is already rolled back');
+      return await use(this.#connection);
+    } finally {
+      if (this.#last === own) this.#last = undefined;
+      resolve();
+    }
+  }
+
+  /** Refuses further statements, and waits for those that were not awaited. */
+  close(end: 'commit' | 'rollback'): Promise<void> | undefined {
+    this.#end = end;
+    return this.#last;
+  }
+}
