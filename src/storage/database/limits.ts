@@ -54,8 +54,8 @@ export const limits = {
   /** Concurrent executions of one read share a connection: this many, if they should take no longer. */
   groupedReadsMax: 16,
   groupedReadsMs: 10,
-  /** A group that has taken this long is dissolved when its next read ends. */
-  groupedReadsMsMax: 1_000,
+  /** After this long, the reads that still wait in a group are sent again, each on its own. */
+  groupedReadsMsMax: 500,
   /** The least time between two signals of one instance. */
   signalMs: 5,
   /** How often a connection checks whether a response is overdue. */

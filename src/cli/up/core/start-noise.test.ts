@@ -16,3 +16,10 @@ test.each([
 ])('%s is hidden during the start: %s', (line, isHidden) => {
   expect(isStartNoise(line, options)).toBe(isHidden);
 });
+
+it('hides a refused connection to the registry, which may not listen yet', () => {
+  const line = (why) => `2026-12-27 00:00:00 WARN error="The registry says nothing of chat: ${why}"`;
+  const options = { collector: undefined, keepsPort: false };
+  expect(isStartNoise(line('connect ECONNREFUSED 127.0.0.1:8500'), options)).toBe(true);
+  expect(isStartNoise(line('status 401'), options)).toBe(false);
+});

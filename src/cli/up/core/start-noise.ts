@@ -10,5 +10,7 @@ export interface StartNoiseOptions {
 /** Whether a line that a process logs while the topology starts is left out of the output of `up`. */
 export function isStartNoise(line: string, { collector, keepsPort }: StartNoiseOptions): boolean {
   if (routine.test(line)) return !(keepsPort && /\blistening\b/.test(line));
+  // The gateway starts beside the registry, and may be first. A registry that fails is reported anyway.
+  if (/The registry says nothing of .*ECONNREFUSED/.test(line)) return true;
   return collector !== undefined && /Exporting \w+ to /.test(line) && line.includes(` to ${collector}/`);
 }

@@ -144,14 +144,20 @@ it('a transaction sees the code of an error that its input causes', async () => 
   await expect(search('a b &')).rejects.toBe('42601');
 });
 
-it('the reads of a group fail with the first that times out', async () => {
-  const { db } = await instances({ statementTimeoutMs: 500 });
-  const sleep = (seconds) => sql`SELECT pg_sleep(${seconds}::int)`.execute(db);
-  await sleep(0);
-  const results = await Promise.allSettled([5, 5, 5].map(sleep));
-  const [first, ...others] = results.map(({ reason }) => reason.cause);
-  expect(first.code).toBe('57014');
-  for (const cause of others) expect(cause).toBe(first);
+it('the reads behind one that blocks are sent again on their own', async () => {
+  const { place, db } = await instances({ poolSize: 4 });
+  const locker = await openNotes(place);
+  const read = (lock) => sql`SELECT pg_advisory_xact_lock(${lock}::int), ${lock}::int AS lock`.execute(db);
+  await read(0);
+  const { blocked } = await locker.transaction().execute(async (tx) => {
+    await rowsOf(tx, 'SET LOCAL idle_in_transaction_session_timeout = 0');
+    await rowsOf(tx, 'SELECT pg_advisory_xact_lock(1)');
+    const [first, ...others] = [1, 2, 3].map(read);
+    expect((await Promise.all(others)).map(({ rows }) => rows[0].lock)).toEqual([2, 3]);
+    return { blocked: first };
+  });
+  expect((await blocked).rows[0].lock).toBe(1);
+  expect(await textsIn(db)).toEqual([]);
 });
 
 it('a prepared statement reports its own errors', async () => {

@@ -7,7 +7,8 @@ import type { Server } from './server.ts';
 
 interface Read {
   readonly statement: Statement;
-  resolve(result: Promise<Result>): void;
+  resolve(result: Result): void;
+  reject(error: unknown): void;
 }
 
 interface Group {
@@ -31,11 +32,12 @@ export class ReadGroups {
 
   read(server: Server, statement: Statement): Promise<Result> {
     const { sql } = statement;
-    return new Promise((resolve) => {
+    return new Promise((resolve, reject) => {
+      const read = { statement, resolve, reject };
       const group = this.#waiting.get(sql);
       if (group?.server === server && group.reads.length < (this.#sizes.get(sql) ?? 1)) {
-        group.reads.push({ statement, resolve });
-      } else void this.#run(sql, { server, reads: [{ statement, resolve }] });
+        group.reads.push(read);
+      } else void this.#run(sql, { server, reads: [read] });
     });
   }
 
@@ -46,37 +48,47 @@ export class ReadGroups {
     try {
       connection = await server.acquire();
     } catch (error) {
-      for (const { resolve } of reads) resolve(Promise.reject(error));
+      for (const { reject } of reads) reject(error);
       return;
     } finally {
       if (this.#waiting.get(sql) === group) this.#waiting.delete(sql);
     }
+    this.#send(sql, group, connection);
+  }
+
+  #send(sql: string, { server, reads }: Group, connection: PostgresConnection): void {
     const startMs = this.#clock.nowMs();
-    let [left, isBroken] = [reads.length, false];
-    /** Set after a timeout. The reads behind it fail too, and do not each wait as long again. */
-    let refusal: unknown;
-    const send = async (statement: Statement): Promise<Result> => {
-      try {
-        return await server.query(connection, statement, retried);
-      } catch (error) {
-        const failure = failureOf(error);
-        isBroken ||= failure === 'connection';
-        if (failure === 'refused') refusal ??= error;
-        throw server.translate(failure === 'connection' ? (refusal ?? error) : error, { isWrite: false });
-      } finally {
-        const tookMs = this.#clock.nowMs() - startMs;
-        if (--left === 0) {
-          connection.release(isBroken);
-          if (!connection.isProxied) this.#resize(sql, tookMs / reads.length);
-        } else if (refusal !== undefined || tookMs > limits.groupedReadsMsMax) {
-          // Unless there was a timeout, the others are then retried separately.
-          isBroken = true;
-          connection.abort();
-        }
+    const pending = new Set(reads);
+    let isBroken = false;
+    // Closing the connection after the read that is running discards the copies behind it.
+    const dissolve = (): void => {
+      this.#sizes.delete(sql);
+      for (const read of [...pending].slice(1)) {
+        isBroken = true;
+        pending.delete(read);
+        void this.#run(sql, { server, reads: [read] });
       }
     };
+    const timer = reads.length > 1 ? this.#clock.setTimer(limits.groupedReadsMsMax, dissolve) : undefined;
+    const end = (read: Read, outcome: () => void): void => {
+      if (!pending.delete(read)) return;
+      if (pending.size === 0) {
+        timer?.cancel();
+        connection.release(isBroken);
+        if (!connection.isProxied) this.#resize(sql, (this.#clock.nowMs() - startMs) / reads.length);
+      }
+      outcome();
+    };
     connection.together(() => {
-      for (const { statement, resolve } of reads) resolve(send(statement));
+      for (const read of reads) {
+        server.query(connection, read.statement, retried).then(
+          (result) => end(read, () => read.resolve(result)),
+          (error: unknown) => {
+            isBroken ||= failureOf(error) === 'connection';
+            end(read, () => read.reject(server.translate(error, { isWrite: false })));
+          },
+        );
+      }
     });
   }
 
