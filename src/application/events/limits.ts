@@ -17,7 +17,8 @@ export const limits = {
   /** How long a consumer's request waits for events, and how much longer for the response. */
   waitMs: 1_000,
   responseGraceMs: 2_000,
-  /** The longest pause of a consumer that has caught up, before its next pull. */
+  /** A consumer that has caught up rests for as long as a page took beyond the first, up to the second. */
+  quickPageMs: 4,
   restMsMax: 10,
   /** While consumers wait, an instance looks this often for events that other instances have committed. */
   pollMs: 10,

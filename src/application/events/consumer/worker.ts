@@ -72,9 +72,9 @@ export class PartitionWorker {
       }
       if (this.#outage?.isLogged) scope.log.info('consuming events again', { consumer: name });
       this.#outage = undefined;
-      // Resting as long as the page took makes batches grow with the load, and costs little when idle.
-      const restMs = Math.min(scope.host.clock.nowMs() - startMs, limits.restMsMax);
-      if (page.next - after < limits.batchMax) await pause(scope.host.clock, restMs, signal);
+      // Resting after a page that took long makes batches grow with the load.
+      const restMs = Math.min(scope.host.clock.nowMs() - startMs - limits.quickPageMs, limits.restMsMax);
+      if (page.next - after < limits.batchMax && restMs > 0) await pause(scope.host.clock, restMs, signal);
     }
   }
 

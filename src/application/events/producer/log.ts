@@ -72,16 +72,16 @@ export class EventLog {
       const least = Math.max(Math.floor(clock.wallMs()) * 1_000, locked.stamp + 1, this.#stampMax + 1);
       const stamp = least + (random.u32() % 1_000);
       // With `position = 0 ORDER BY id`, PostgreSQL may walk the primary key through all numbered events.
-      const { rows } =
-        await sql<BatchRow>`UPDATE holdfast_events SET position = numbered.n + ${locked.head}, stamp = ${stamp}
+      const { rows } = await sql<BatchRow>`UPDATE holdfast_events
+        SET position = numbered.n + ${locked.head}, stamp = ${stamp}
         FROM (SELECT id, row_number() OVER (ORDER BY id) AS n FROM (
           SELECT id FROM holdfast_events WHERE service = ${service} AND position <= 0
           ORDER BY position, id LIMIT ${sql.lit(limits.batchMax)}) AS pending) AS numbered
         WHERE holdfast_events.id = numbered.id
         RETURNING position, name, key, hash, trace, created, uid, CASE
           WHEN octet_length(payload) <= ${sql.lit(payloadBytesMax)} THEN payload END AS payload`.execute(
-          tx,
-        );
+        tx,
+      );
       if (rows.length === 0) return { locked, rows, tip: locked };
       const head = locked.head + rows.length;
       await sql`UPDATE holdfast_event_logs SET head = ${head}, stamped = ${head}, stamp = ${stamp}

@@ -12,14 +12,9 @@ test.each([
   [failedExport('http://127.0.0.1:9'), false],
   ['2026-02-03 19:19:40 INFO service=A listening port=1', false],
   ['2026-02-03 19:19:40 ERROR error="no INFO here"', false],
+  ['2026-02-03 19:19:40 WARN error="The registry says nothing of chat: connect ECONNREFUSED"', true],
+  ['2026-02-03 19:19:40 WARN error="The registry says nothing of chat: status 401"', false],
   ['plain output', false],
 ])('%s is hidden during the start: %s', (line, isHidden) => {
   expect(isStartNoise(line, options)).toBe(isHidden);
-});
-
-it('hides a refused connection to the registry, which may not listen yet', () => {
-  const line = (why) => `2026-12-27 00:00:00 WARN error="The registry says nothing of chat: ${why}"`;
-  const options = { collector: undefined, keepsPort: false };
-  expect(isStartNoise(line('connect ECONNREFUSED 127.0.0.1:8500'), options)).toBe(true);
-  expect(isStartNoise(line('status 401'), options)).toBe(false);
 });
