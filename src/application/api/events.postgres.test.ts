@@ -27,3 +27,30 @@ it('delivers an event that commits after later ones, without holding those up', 
   await shop.delivered();
   expect(seen).toEqual([2, 1]);
 }, 30_000);
+
+it('does not handle an event again that another worker has handled under the same version', async () => {
+  const Ticked = defineEvent('clock.ticked', z.number());
+  const clock = implement(defineApi('clock', {}), {
+    database: { migrations: ['CREATE TABLE seen (n INTEGER)'] },
+    handlers: {},
+    publishes: [Ticked],
+    consumers: {
+      own: {
+        on: Ticked,
+        handle: ({ payload: n }, { tx }) => tx.insertInto('seen').values({ n }).execute(),
+      },
+    },
+  });
+  await using shop = await startServices([clock], { database: newPostgres });
+  const database = shop.database('clock');
+  await database.transaction().execute((tx) => tx.publish(Ticked, 1));
+  await shop.delivered();
+  await database.transaction().execute(async (tx) => {
+    await tx.publish(Ticked, 2, 3);
+    await tx.insertInto('seen').values({ n: 2 }).execute();
+    await tx.updateTable('holdfast_event_cursors').set({ position: 2 }).execute();
+  });
+  await shop.delivered();
+  const seen = await database.selectFrom('seen').select('n').orderBy('n').execute();
+  expect(seen.map(({ n }) => n)).toEqual([1, 2, 3]);
+}, 30_000);

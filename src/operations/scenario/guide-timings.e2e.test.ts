@@ -47,16 +47,19 @@ it("doubles a consumer's pause up to 5 minutes", async () => {
   const effect = () => Promise.reject(new Error(`Attempt ${attemptsMs.push(Date.now())} fails.`));
   const shop = implement(Shop, {
     publishes: [Sold],
-    consumers: { fail: { on: Sold, effect, attemptsMax: 4, backoffMs: 100_000 } },
+    consumers: { fail: { on: Sold, effect, attemptsMax: 5, backoffMs: 100_000 } },
     handlers: { run: (_, { database }) => database.transaction().execute((tx) => tx.publish(Sold, 1)) },
   });
   const workload = async ({ client, sleep, skip }) => {
     await client(Shop).run();
-    for (let round = 0; round < 45; round++) await sleep(2_000).then(() => skip(18_000));
+    for (let round = 0; round < 62; round++) await sleep(2_000).then(() => skip(18_000));
   };
   await simulate({ ...calm, services: [shop], instances: 1, workload });
-  const pausesS = attemptsMs
-    .slice(1)
-    .map((atMs, index) => 100 * Math.round((atMs - attemptsMs[index]) / 100_000));
-  expect(pausesS).toEqual([100, 200, 300]);
+  expect(attemptsMs).toHaveLength(5);
+  for (const [index, meanMs] of [100_000, 200_000, 300_000, 300_000].entries()) {
+    // A pause has a jitter of a quarter, and its end is noticed within one round.
+    const pauseMs = attemptsMs[index + 1] - attemptsMs[index];
+    expect(pauseMs).toBeGreaterThanOrEqual(0.75 * meanMs);
+    expect(pauseMs).toBeLessThanOrEqual(1.25 * meanMs + 20_000);
+  }
 });

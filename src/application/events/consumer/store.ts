@@ -51,8 +51,11 @@ export class PartitionStore {
     return { row, hasParked: parked !== null, dueMs: due ?? Number.POSITIVE_INFINITY };
   }
 
-  /** Stores `row` if its version is the next one, and throws `StaleCursor` otherwise. */
-  async save(tx: Kysely<Tables>, row: CursorRow): Promise<void> {
+  /**
+   * Stores `row` if its version is the next one, and throws `StaleCursor` otherwise. The stored position must
+   * be `from`, because a failover can make another worker repeat a version.
+   */
+  async save(tx: Kysely<Tables>, row: CursorRow, from = row.position): Promise<void> {
     const { service, consumer, part, parts, source, stream, position, version, mark, lost } = row;
     // An UPDATE would scan this small table, and so conflict with every other serializable consumer.
     // A row that a restore has removed is inserted with version -1, and so is stale too.
@@ -62,7 +65,8 @@ export class PartitionStore {
         ${mark}, ${lost})
       ON CONFLICT (service, consumer, part) DO UPDATE SET stream = excluded.stream,
         position = excluded.position, version = ${version}, mark = excluded.mark, lost = excluded.lost
-      WHERE holdfast_event_cursors.version = ${version - 1} RETURNING version`.execute(tx);
+      WHERE holdfast_event_cursors.version = ${version - 1} AND holdfast_event_cursors.position = ${from}
+      RETURNING version`.execute(tx);
     if (rows[0]?.version !== version) throw new StaleCursor();
   }
 

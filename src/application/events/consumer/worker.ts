@@ -94,7 +94,7 @@ export class PartitionWorker {
       version: row.version + 1,
     });
     const save = async (tx: Kysely<Tables>, position: number): Promise<void> => {
-      await store.save(tx, rowAt(position));
+      await store.save(tx, rowAt(position), row.position);
       const taken = rest.filter((event) => event.position <= position);
       await store.addReceipt(tx, taken);
       await store.park(
