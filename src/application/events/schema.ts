@@ -30,7 +30,7 @@ export interface Tables {
   };
   /** At the producer: how far each consumer has read. */
   holdfast_event_readers: { service: string; consumer: string; part: number; position: number };
-  /** At the consumer. Every change to a partition increments `version`, which fences a stale worker. */
+  /** At the consumer. Every change to a partition changes `version`, which fences a stale worker. */
   holdfast_event_cursors: Partition & {
     parts: number;
     source: string;

@@ -1,4 +1,5 @@
 import { type Kysely, sql } from 'kysely';
+import type { Random } from '../../../foundation/host/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import { ownTables, type Partition, type Tables } from '../schema.ts';
@@ -32,8 +33,10 @@ const waiting: Failed = { state: 'waiting', attempts: 0, due: null, error: '' };
 export class PartitionStore {
   readonly #partition: Partition;
   readonly #tables: Kysely<Tables>;
+  readonly #random: Random;
 
-  constructor(partition: Partition, { database }: ServiceContext) {
+  constructor(partition: Partition, { database, host }: ServiceContext) {
+    this.#random = host.random;
     this.#partition = partition;
     this.#tables = ownTables(database);
   }
@@ -52,10 +55,16 @@ export class PartitionStore {
   }
 
   /**
-   * Stores `row` if its version is the next one, and throws `StaleCursor` otherwise. The stored position must
-   * be `from`, because a failover can make another worker repeat a version.
+   * Returns `row` with a new version. The step is random: after a failover that lost commits, a counter would
+   * repeat the version that a stale worker holds.
    */
-  async save(tx: Kysely<Tables>, row: CursorRow, from = row.position): Promise<void> {
+  successorOf(row: CursorRow): CursorRow {
+    const step = 1 + Math.floor(this.#random.fraction() * 2 ** 40);
+    return { ...row, version: (row.version + step) % 2 ** 50 };
+  }
+
+  /** Replaces `from` with `row`, and throws `StaleCursor` if `from` is no longer stored. */
+  async save(tx: Kysely<Tables>, from: CursorRow, row: CursorRow): Promise<void> {
     const { service, consumer, part, parts, source, stream, position, version, mark, lost } = row;
     // An UPDATE would scan this small table, and so conflict with every other serializable consumer.
     // A row that a restore has removed is inserted with version -1, and so is stale too.
@@ -65,7 +74,8 @@ export class PartitionStore {
         ${mark}, ${lost})
       ON CONFLICT (service, consumer, part) DO UPDATE SET stream = excluded.stream,
         position = excluded.position, version = ${version}, mark = excluded.mark, lost = excluded.lost
-      WHERE holdfast_event_cursors.version = ${version - 1} AND holdfast_event_cursors.position = ${from}
+      WHERE holdfast_event_cursors.version = ${from.version}
+        AND holdfast_event_cursors.position = ${from.position}
       RETURNING version`.execute(tx);
     if (rows[0]?.version !== version) throw new StaleCursor();
   }

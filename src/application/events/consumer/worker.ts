@@ -20,7 +20,7 @@ export interface WorkerParts {
 
 /**
  * Consumes one partition. An event that fails is parked at once, the later events of its key are parked
- * behind it, and the cursor moves on. Every transaction saves the cursor with its next version, so of two
+ * behind it, and the cursor moves on. Every transaction saves the cursor with a new version, so of two
  * workers that both believe they own the partition only one commits.
  */
 export class PartitionWorker {
@@ -83,18 +83,18 @@ export class PartitionWorker {
     const store = this.#store;
     const blocked = cursor.hasParked ? await store.blockedKeys(page.events) : new Set<string>();
     let { row } = cursor;
+    let next = store.successorOf(row);
     const lost = row.lost + (page.lost ?? 0);
     let rest = lost > 0 ? await store.withoutReceived(page.events) : page.events;
     const rowAt = (position: number): CursorRow => ({
-      ...row,
+      ...next,
       stream: page.stream,
       position,
       mark: page.mark ?? (page.stream === row.stream ? row.mark : ''),
       lost,
-      version: row.version + 1,
     });
     const save = async (tx: Kysely<Tables>, position: number): Promise<void> => {
-      await store.save(tx, rowAt(position), row.position);
+      await store.save(tx, row, rowAt(position));
       const taken = rest.filter((event) => event.position <= position);
       await store.addReceipt(tx, taken);
       await store.park(
@@ -104,6 +104,7 @@ export class PartitionWorker {
     };
     const saved = (position: number): void => {
       row = rowAt(position);
+      next = store.successorOf(row);
       rest = rest.filter((event) => event.position > position);
     };
     do {
@@ -133,16 +134,17 @@ export class PartitionWorker {
       if (parked.length === 0) return store.load();
       const events = parked.map(({ event }) => event);
       const { row } = cursor;
+      const next = store.successorOf(row);
       const { count, failure } = await this.#delivery.deliver(events, async (tx, count) => {
         const { id, event } = must(parked[count - 1], 'a handled event');
-        await store.save(tx, { ...row, version: row.version + 1 });
+        await store.save(tx, row, next);
         await store.release(tx, event.key, id, this.#nowMs());
       });
       this.#parts.metrics.handled(this.#plan.name, events.slice(0, count));
       if (failure !== undefined) {
         const { id, event, attempts } = must(parked[count], 'the failed event');
         await this.#recordFailure(event, attempts + 1, failure.error, async (tx, failed) => {
-          await store.save(tx, { ...row, version: row.version + (count > 0 ? 2 : 1) });
+          await store.save(tx, count > 0 ? next : row, store.successorOf(next));
           await store.update(tx, id, failed);
         });
       }

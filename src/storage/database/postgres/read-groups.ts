@@ -60,7 +60,7 @@ export class ReadGroups {
     const startMs = this.#clock.nowMs();
     const pending = new Set(reads);
     let isBroken = false;
-    // Closing the connection after the read that is running discards the copies behind it.
+    // The connection is closed after the running read. The server stops the copies once it notices that.
     const dissolve = (): void => {
       this.#sizes.delete(sql);
       for (const read of [...pending].slice(1)) {
