@@ -1,4 +1,5 @@
-import { type Generated, type Kysely, sql } from 'kysely';
+import { type Generated, type Kysely, type RawBuilder, sql } from 'kysely';
+import type { Random } from '../../foundation/host/index.ts';
 import type { Database, Migrations } from '../../storage/database/index.ts';
 
 /** Services may share a database, so every row names its service. */
@@ -127,4 +128,11 @@ function migrationsFor(system: 'sqlite' | 'postgresql'): Migrations {
   ];
 }
 
-export const nextVersion = sql<number>`version + 1`;
+/**
+ * A cursor's next version. The step is random: after a failover that lost commits, a counter would repeat the
+ * version that a stale worker holds.
+ */
+export function nextVersion(random: Random): RawBuilder<number> {
+  const step = 1 + Math.floor(random.fraction() * 2 ** 40);
+  return sql<number>`(holdfast_event_cursors.version + ${step}) % ${sql.lit(2 ** 50)}`;
+}

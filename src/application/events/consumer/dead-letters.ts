@@ -51,7 +51,7 @@ export function resolveDeadLetters(
     // This locks the partitions, and stops a worker that is about to park an event behind these dead letters.
     await tx
       .updateTable('holdfast_event_cursors')
-      .set({ version: nextVersion })
+      .set({ version: nextVersion(context.host.random) })
       .where('service', '=', service)
       .execute();
     const rows = await chosen.select(['id', 'consumer', 'part', 'key']).limit(limits.batchMax).execute();

@@ -2,7 +2,7 @@ import { type Kysely, sql } from 'kysely';
 import type { Random } from '../../../foundation/host/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { ownTables, type Partition, type Tables } from '../schema.ts';
+import { nextVersion, ownTables, type Partition, type Tables } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
 import { addReceipt, withoutReceived } from './receipts.ts';
 
@@ -54,18 +54,10 @@ export class PartitionStore {
     return { row, hasParked: parked !== null, dueMs: due ?? Number.POSITIVE_INFINITY };
   }
 
-  /**
-   * Returns `row` with a new version. The step is random: after a failover that lost commits, a counter would
-   * repeat the version that a stale worker holds.
-   */
-  successorOf(row: CursorRow): CursorRow {
-    const step = 1 + Math.floor(this.#random.fraction() * 2 ** 40);
-    return { ...row, version: (row.version + step) % 2 ** 50 };
-  }
-
-  /** Replaces `from` with `row`, and throws `StaleCursor` if `from` is no longer stored. */
-  async save(tx: Kysely<Tables>, from: CursorRow, row: CursorRow): Promise<void> {
-    const { service, consumer, part, parts, source, stream, position, version, mark, lost } = row;
+  /** Stores `changes` under a new version, and throws `StaleCursor` if `from` is no longer stored. */
+  async save(tx: Kysely<Tables>, from: CursorRow, changes: Partial<CursorRow> = {}): Promise<CursorRow> {
+    const row = { ...from, ...changes };
+    const { service, consumer, part, parts, source, stream, position, mark, lost } = row;
     // An UPDATE would scan this small table, and so conflict with every other serializable consumer.
     // A row that a restore has removed is inserted with version -1, and so is stale too.
     const { rows } = await sql<{ version: number }>`INSERT INTO holdfast_event_cursors
@@ -73,11 +65,14 @@ export class PartitionStore {
       VALUES (${service}, ${consumer}, ${part}, ${parts}, ${source}, ${stream}, ${position}, -1,
         ${mark}, ${lost})
       ON CONFLICT (service, consumer, part) DO UPDATE SET stream = excluded.stream,
-        position = excluded.position, version = ${version}, mark = excluded.mark, lost = excluded.lost
+        position = excluded.position, mark = excluded.mark, lost = excluded.lost,
+        version = ${nextVersion(this.#random)}
       WHERE holdfast_event_cursors.version = ${from.version}
         AND holdfast_event_cursors.position = ${from.position}
       RETURNING version`.execute(tx);
-    if (rows[0]?.version !== version) throw new StaleCursor();
+    const version = rows[0]?.version ?? -1;
+    if (version < 0) throw new StaleCursor();
+    return { ...row, version };
   }
 
   addReceipt(tx: Kysely<Tables>, events: readonly StoredEvent[]): Promise<void> {

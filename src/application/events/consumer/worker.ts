@@ -83,18 +83,13 @@ export class PartitionWorker {
     const store = this.#store;
     const blocked = cursor.hasParked ? await store.blockedKeys(page.events) : new Set<string>();
     let { row } = cursor;
-    let next = store.successorOf(row);
+    let written = row;
     const lost = row.lost + (page.lost ?? 0);
     let rest = lost > 0 ? await store.withoutReceived(page.events) : page.events;
-    const rowAt = (position: number): CursorRow => ({
-      ...next,
-      stream: page.stream,
-      position,
-      mark: page.mark ?? (page.stream === row.stream ? row.mark : ''),
-      lost,
-    });
+    const { stream } = page;
+    const mark = page.mark ?? (stream === row.stream ? row.mark : '');
     const save = async (tx: Kysely<Tables>, position: number): Promise<void> => {
-      await store.save(tx, row, rowAt(position));
+      written = await store.save(tx, row, { stream, position, mark, lost });
       const taken = rest.filter((event) => event.position <= position);
       await store.addReceipt(tx, taken);
       await store.park(
@@ -102,16 +97,15 @@ export class PartitionWorker {
         taken.filter(({ key }) => blocked.has(key)),
       );
     };
-    const saved = (position: number): void => {
-      row = rowAt(position);
-      next = store.successorOf(row);
-      rest = rest.filter((event) => event.position > position);
+    const committed = (): void => {
+      row = written;
+      rest = rest.filter((event) => event.position > row.position);
     };
     do {
       const free = rest.filter(({ key }) => !blocked.has(key));
       const before = (index: number): number => (free[index]?.position ?? page.next + 1) - 1;
       const { count, failure } = await this.#delivery.deliver(free, (tx, count) => save(tx, before(count)));
-      if (count > 0 || failure === undefined) saved(before(count));
+      if (count > 0 || failure === undefined) committed();
       this.#parts.metrics.handled(this.#plan.name, free.slice(0, count));
       if (failure === undefined) continue;
       const event = must(free[count], 'the failed event');
@@ -119,7 +113,7 @@ export class PartitionWorker {
         await save(tx, event.position);
         await store.park(tx, [event], failed);
       });
-      saved(event.position);
+      committed();
       blocked.add(event.key);
     } while (rest.length > 0 && !signal.aborted);
     return blocked.size > 0 ? store.load() : { ...cursor, row };
@@ -134,17 +128,17 @@ export class PartitionWorker {
       if (parked.length === 0) return store.load();
       const events = parked.map(({ event }) => event);
       const { row } = cursor;
-      const next = store.successorOf(row);
+      let written = row;
       const { count, failure } = await this.#delivery.deliver(events, async (tx, count) => {
         const { id, event } = must(parked[count - 1], 'a handled event');
-        await store.save(tx, row, next);
+        written = await store.save(tx, row);
         await store.release(tx, event.key, id, this.#nowMs());
       });
       this.#parts.metrics.handled(this.#plan.name, events.slice(0, count));
       if (failure !== undefined) {
         const { id, event, attempts } = must(parked[count], 'the failed event');
         await this.#recordFailure(event, attempts + 1, failure.error, async (tx, failed) => {
-          await store.save(tx, count > 0 ? next : row, store.successorOf(next));
+          await store.save(tx, count > 0 ? written : row);
           await store.update(tx, id, failed);
         });
       }
