@@ -185,6 +185,18 @@ function publishing(test: Test): void {
 }
 
 function failures(test: Test): void {
+  test("does not repeat a cursor's version when an operator's command is lost and given again", async () => {
+    await start(source(), sink());
+    await shop.delivered();
+    const database = shop.database('sink');
+    const versionsAfterRetry = async (): Promise<unknown> => {
+      await database.updateTable('holdfast_event_cursors').set({ version: 7 }).execute();
+      expect(await operate('sink', 'retry', 'all')).toBe(200);
+      return database.selectFrom('holdfast_event_cursors').select('version').execute();
+    };
+    expect(await versionsAfterRetry()).not.toEqual(await versionsAfterRetry());
+  });
+
   test('blocks only the key of a poison event, until it is retried or skipped', async () => {
     const poison = new Set([2, 12, 21]);
     await start(
