@@ -50,6 +50,14 @@ function makeNonBlocking(): void {
   }
 }
 
+function isTerminal(fd: number): boolean {
+  try {
+    return fstatSync(fd).isCharacterDevice();
+  } catch {
+    return false;
+  }
+}
+
 /**
  * Writes lines to a file descriptor in the background, one write at a time. Lines that arrive meanwhile wait
  * in a bounded buffer for the next write. pino's own destination is not used, because its synchronous flush
@@ -59,12 +67,13 @@ export class FileDestination implements LogDestination {
   /** Called when there is capacity again, with the number of lines that were dropped since the last call. */
   onDropped: ((count: number) => void) | undefined;
   readonly #fd: number;
+  readonly #isTerminal: boolean;
   #waiting = '';
   /** The bytes being written; those before `#sent` are done. */
   #sending: Buffer | undefined;
   #sent = 0;
   #retry: NodeJS.Timeout | undefined;
-  /** Runs after a write. The lines that arrive until it ends share the next one. */
+  /** Runs after a write, except to a terminal. The lines that arrive until it ends share the next one. */
   #pause: NodeJS.Timeout | undefined;
   #dropped = 0;
   /** The dropped lines that a notice in flight reports. */
@@ -75,6 +84,7 @@ export class FileDestination implements LogDestination {
 
   constructor(fd: number) {
     this.#fd = fd;
+    this.#isTerminal = isTerminal(fd);
   }
 
   write(line: string): void {
@@ -148,7 +158,8 @@ export class FileDestination implements LogDestination {
       this.#reportDropped();
     }
     if (this.#sending !== undefined) return;
-    if (this.#flushed.length > 0 || this.#waiting.length > limits.logPausedCharsMax) this.#resume();
+    const isUrgent = this.#flushed.length > 0 || this.#waiting.length > limits.logPausedCharsMax;
+    if (isUrgent || this.#isTerminal) this.#resume();
     else this.#pause = setTimeout(this.#resume, limits.logPauseMs).unref();
   };
 

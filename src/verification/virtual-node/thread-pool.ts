@@ -77,6 +77,11 @@ export function patchFiles(patches: Patches): void {
     const callback = rest.pop();
     void read(process, path, rest[0]).then((data) => callback(null, data), callback);
   });
+  // They appear as a terminal, so a logger holds back no lines that a crash would leave in memory.
+  patches.replace(fs, 'fstatSync', (_, fstat) => (fd, ...rest) => {
+    const stats = fstat(fd, ...rest);
+    return fd === 1 || fd === 2 ? Object.assign(stats, { mode: fs.constants.S_IFCHR }) : stats;
+  });
   patches.replace(fs, 'write', (process, write) => (fd, data, ...rest) => {
     if (fd !== 1 && fd !== 2) return write(fd, data, ...rest);
     process.options.onOutput?.(String(data));
