@@ -1,20 +1,26 @@
 import { setImmediate } from 'node:timers/promises';
-import { queryObjects } from 'node:v8';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { simulate } from 'holdfast/simulate';
-import { Prng } from 'holdfast/std';
+import { createLogger } from 'holdfast/telemetry';
 import { expect, it } from 'vitest';
 import scenario from '../../../templates/app/scenario.ts';
 
 const app = new URL('../../../templates/app/', import.meta.url);
 const services = ['orders', 'payments', 'mail'].map((name) => `${app.pathname}${name}.ts`);
+setFlagsFromString('--expose-gc');
+const collect = runInNewContext('gc');
 
-it('does not keep finished runs in memory', async () => {
-  // Every simulated process has random number generators of its own.
-  const generatorsAfter = async (seeds) => {
-    await simulate({ ...scenario, services, seeds });
-    await setImmediate();
-    return queryObjects(Prng, { format: 'count' });
+it('keeps no finished run in memory, although a process was logging when it ended', async () => {
+  const loggers = [];
+  const invariant = () => {
+    const log = createLogger({ level: 'info', format: 'json' });
+    loggers.push(new WeakRef(log));
+    setInterval(() => log.info('tick'), 5);
+    log.info('started');
   };
-  const before = await generatorsAfter(1);
-  expect(await generatorsAfter(20)).toBe(before);
+  await simulate({ ...scenario, services, invariant, seeds: 3 });
+  await setImmediate();
+  collect();
+  expect(loggers.map((logger) => logger.deref() !== undefined)).toEqual([false, false, false]);
 }, 120_000);
