@@ -1,15 +1,9 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { simulate } from 'holdfast/simulate';
 import { expect, it } from 'vitest';
 import scenario from '../../../templates/app/scenario.ts';
-
-const app = new URL('../../../templates/app/', import.meta.url);
-const services = ['orders', 'payments', 'mail'].map((name) => `${app.pathname}${name}.ts`);
-setFlagsFromString('--expose-gc');
-const collect = runInNewContext('gc');
+import { app, collectGarbage, services } from './set-up.ts';
 
 it('repeats 1,000 seeds in a competing process, and keeps memory flat over 5,000', async () => {
   const program = `import { simulate } from 'holdfast/simulate'; import scenario from '${app}scenario.ts';
@@ -20,7 +14,7 @@ it('repeats 1,000 seeds in a competing process, and keeps memory flat over 5,000
   for (let seed = 1; seed < 5_000; seed += 1_000) {
     const { traceHash } = await simulate({ ...scenario, services, seed, seeds: 1_000 });
     if (seed === 1) expect((await other).stdout.trim()).toBe(traceHash);
-    collect();
+    collectGarbage();
     const { heapUsed, rss } = process.memoryUsage();
     heapMib.push(heapUsed >> 20);
     console.log(

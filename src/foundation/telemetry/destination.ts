@@ -1,4 +1,4 @@
-import { fstatSync, write as writeFile, writeSync } from 'node:fs';
+import { fstatSync, type Stats, write as writeFile, writeSync } from 'node:fs';
 // The global would be replaced by the fake timers of a user's test.
 import { clearTimeout, setTimeout } from 'node:timers';
 import { limits } from './limits.ts';
@@ -42,19 +42,16 @@ export function openDestination(fd: number): FileDestination {
  * long, and a terminal is left alone because it is shared with the shell.
  */
 function makeNonBlocking(): void {
-  try {
-    const stat = fstatSync(1);
-    if (stat.isFIFO() || stat.isSocket()) void process.stdout;
-  } catch {
-    // There is no standard output, which the first write will detect.
-  }
+  const stats = statsOf(1);
+  if (stats?.isFIFO() || stats?.isSocket()) void process.stdout;
 }
 
-function isTerminal(fd: number): boolean {
+function statsOf(fd: number): Stats | undefined {
   try {
-    return fstatSync(fd).isCharacterDevice();
+    return fstatSync(fd);
   } catch {
-    return false;
+    // The descriptor is closed, which the first write will detect.
+    return undefined;
   }
 }
 
@@ -84,7 +81,7 @@ export class FileDestination implements LogDestination {
 
   constructor(fd: number) {
     this.#fd = fd;
-    this.#isTerminal = isTerminal(fd);
+    this.#isTerminal = statsOf(fd)?.isCharacterDevice() ?? false;
   }
 
   write(line: string): void {

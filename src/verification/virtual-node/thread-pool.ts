@@ -77,7 +77,8 @@ export function patchFiles(patches: Patches): void {
     const callback = rest.pop();
     void read(process, path, rest[0]).then((data) => callback(null, data), callback);
   });
-  // They appear as a terminal, so a logger holds back no lines that a crash would leave in memory.
+  // Standard output and error appear as a terminal, to which a logger writes at once. Otherwise the lines
+  // buffered by a crashed process would keep its whole run in memory.
   patches.replace(fs, 'fstatSync', (_, fstat) => (fd, ...rest) => {
     const stats = fstat(fd, ...rest);
     return fd === 1 || fd === 2 ? Object.assign(stats, { mode: fs.constants.S_IFCHR }) : stats;
