@@ -32,7 +32,6 @@ export async function withoutReceived(
   partition: Partition,
   events: readonly StoredEvent[],
 ): Promise<readonly StoredEvent[]> {
-  if (events.length === 0) return events;
   const { oldest, newest } = spanOf(events);
   const rows = await tables
     .selectFrom('holdfast_event_receipts')

@@ -2,7 +2,7 @@ import { type Kysely, sql } from 'kysely';
 import type { Random } from '../../../foundation/host/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { nextVersion, ownTables, type Partition, type Tables } from '../schema.ts';
+import { inTransaction, nextVersion, ownTables, type Partition, type Tables } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
 import { addReceipt, withoutReceived } from './receipts.ts';
 
@@ -32,12 +32,14 @@ const waiting: Failed = { state: 'waiting', attempts: 0, due: null, error: '' };
 /** The cursor of one partition, and its parked events: those that failed or wait behind a failed one. */
 export class PartitionStore {
   readonly #partition: Partition;
+  readonly #database: ServiceContext['database'];
   readonly #tables: Kysely<Tables>;
   readonly #random: Random;
 
   constructor(partition: Partition, { database, host }: ServiceContext) {
     this.#random = host.random;
     this.#partition = partition;
+    this.#database = database;
     this.#tables = ownTables(database);
   }
 
@@ -79,14 +81,17 @@ export class PartitionStore {
     return addReceipt(tx, this.#partition, events);
   }
 
-  withoutReceived(events: readonly StoredEvent[]): Promise<readonly StoredEvent[]> {
-    return withoutReceived(this.#tables, this.#partition, events);
+  async withoutReceived(at: CursorRow, events: readonly StoredEvent[]): Promise<readonly StoredEvent[]> {
+    if (events.length === 0) return events;
+    return this.#readAt(at, (tx) => withoutReceived(tx, this.#partition, events));
   }
 
-  async blockedKeys(events: readonly StoredEvent[]): Promise<Set<string>> {
+  async blockedKeys(at: CursorRow, events: readonly StoredEvent[]): Promise<Set<string>> {
     if (events.length === 0) return new Set();
     const keys = [...new Set(events.map(({ key }) => key))];
-    const rows = await this.#parked().select('key').distinct().where('key', 'in', keys).execute();
+    const rows = await this.#readAt(at, (tx) =>
+      this.#parked(tx).select('key').distinct().where('key', 'in', keys).execute(),
+    );
     return new Set(rows.map(({ key }) => key));
   }
 
@@ -102,17 +107,19 @@ export class PartitionStore {
   }
 
   /** Returns the first events of the key whose retry has been due the longest. */
-  async due(nowMs: number): Promise<Parked[]> {
-    const due = this.#parked().select(['key', 'attempts']).where('due', '<=', nowMs);
-    const first = await due.orderBy('due').limit(1).executeTakeFirst();
-    if (first === undefined) return [];
-    const rows = await this.#parked()
-      .select(['id', 'attempts', 'event'])
-      .where('key', '=', first.key)
-      .orderBy('id')
-      .limit(first.attempts > 0 ? 1 : limits.batchMax)
-      .execute();
-    return rows.map((row) => ({ ...row, event: JSON.parse(row.event) as StoredEvent }));
+  due(at: CursorRow, nowMs: number): Promise<Parked[]> {
+    return this.#readAt(at, async (tx) => {
+      const due = this.#parked(tx).select(['key', 'attempts']).where('due', '<=', nowMs);
+      const first = await due.orderBy('due').limit(1).executeTakeFirst();
+      if (first === undefined) return [];
+      const rows = await this.#parked(tx)
+        .select(['id', 'attempts', 'event'])
+        .where('key', '=', first.key)
+        .orderBy('id')
+        .limit(first.attempts > 0 ? 1 : limits.batchMax)
+        .execute();
+      return rows.map((row) => ({ ...row, event: JSON.parse(row.event) as StoredEvent }));
+    });
   }
 
   /** Removes the events of `key` up to `id`, and makes the key's next event due. */
@@ -133,6 +140,23 @@ export class PartitionStore {
 
   async update(tx: Kysely<Tables>, id: number, state: Failed): Promise<void> {
     await tx.updateTable('holdfast_event_parked').set(state).where('id', '=', id).execute();
+  }
+
+  /**
+   * Throws `StaleCursor` unless `read` saw the partition as it is at `at`. A failover could lose a later
+   * state, and `save` would then accept what was decided from it. The transaction keeps both on one server.
+   */
+  #readAt<T>(at: CursorRow, read: (tx: Kysely<Tables>) => Promise<T>): Promise<T> {
+    return inTransaction(this.#database, async (tx) => {
+      const result = await read(tx);
+      const stored = await tx
+        .selectFrom('holdfast_event_cursors')
+        .select('version')
+        .where((eb) => eb.and(this.#partition))
+        .executeTakeFirst();
+      if (stored?.version !== at.version) throw new StaleCursor();
+      return result;
+    });
   }
 
   #parked(from = this.#tables) {

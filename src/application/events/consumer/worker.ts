@@ -81,11 +81,11 @@ export class PartitionWorker {
   async #consume(cursor: Cursor, page: Page, signal: AbortSignal): Promise<Cursor> {
     this.#reportGap(cursor.row, page);
     const store = this.#store;
-    const blocked = cursor.hasParked ? await store.blockedKeys(page.events) : new Set<string>();
     let { row } = cursor;
+    const blocked = cursor.hasParked ? await store.blockedKeys(row, page.events) : new Set<string>();
     let written = row;
     const lost = row.lost + (page.lost ?? 0);
-    let rest = lost > 0 ? await store.withoutReceived(page.events) : page.events;
+    let rest = lost > 0 ? await store.withoutReceived(row, page.events) : page.events;
     const { stream } = page;
     const mark = page.mark ?? (stream === row.stream ? row.mark : '');
     const save = async (tx: Kysely<Tables>, position: number): Promise<void> => {
@@ -124,10 +124,10 @@ export class PartitionWorker {
     const [store, endMs] = [this.#store, this.#nowMs() + limits.batchMs];
     let cursor = given;
     while (cursor.dueMs <= this.#nowMs() && !signal.aborted) {
-      const parked = await store.due(this.#nowMs());
+      const { row } = cursor;
+      const parked = await store.due(row, this.#nowMs());
       if (parked.length === 0) return store.load();
       const events = parked.map(({ event }) => event);
-      const { row } = cursor;
       let written = row;
       const { count, failure } = await this.#delivery.deliver(events, async (tx, count) => {
         const { id, event } = must(parked[count - 1], 'a handled event');

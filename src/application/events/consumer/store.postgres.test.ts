@@ -1,0 +1,75 @@
+import { sql } from 'kysely';
+import { afterEach, expect, it, vi } from 'vitest';
+import { z } from 'zod';
+import { newPostgres } from '../../../storage/database/testing/postgres/index.ts';
+import { defineApi, implement } from '../../api/index.ts';
+import { startServices } from '../../api/testing/index.ts';
+import { defineEvent } from '../index.ts';
+import { PartitionStore } from './store.ts';
+
+const Ticked = defineEvent('clock.ticked', z.number(), () => 'one');
+afterEach(() => vi.restoreAllMocks());
+
+/** Starts a consumer whose first event is parked for a minute. */
+async function startParked() {
+  let attempts = 0;
+  const handle = async ({ payload: n }, { tx }) => {
+    if (attempts++ === 0) throw new Error('Not yet.');
+    await tx.insertInto('seen').values({ n }).execute();
+  };
+  const clock = implement(defineApi('clock', {}), {
+    database: { migrations: ['CREATE TABLE seen (id SERIAL, n INTEGER)'] },
+    handlers: {},
+    publishes: [Ticked],
+    consumers: { own: { on: Ticked, backoffMs: 60_000, handle } },
+  });
+  const shop = await startServices([clock], { database: newPostgres });
+  const database = shop.database('clock');
+  const publish = (n) => database.transaction().execute((tx) => tx.publish(Ticked, n));
+  const parked = () => database.selectFrom('holdfast_event_parked').selectAll().orderBy('id').execute();
+  const seen = async () =>
+    (await database.selectFrom('seen').select('n').orderBy('id').execute()).map(({ n }) => n);
+  await publish(1);
+  await expect.poll(parked).toHaveLength(1);
+  return { database, publish, parked, seen, [Symbol.asyncDispose]: () => shop[Symbol.asyncDispose]() };
+}
+
+/** Before the next call of `method`, another worker releases the first event. A failover then loses that. */
+function loseReleaseAround(method, { database, parked }) {
+  const read = PartitionStore.prototype[method];
+  const change = (step, work) =>
+    database.transaction().execute(async (tx) => {
+      const version = (eb) => eb('version', '+', step);
+      await tx.updateTable('holdfast_event_cursors').set({ version }).execute();
+      await work(tx);
+    });
+  vi.spyOn(PartitionStore.prototype, method).mockImplementationOnce(async function (...args) {
+    const [first] = await parked();
+    await change(1, (tx) => tx.deleteFrom('holdfast_event_parked').where('id', '=', first.id).execute());
+    try {
+      return await read.apply(this, args);
+    } finally {
+      const restore = sql`INSERT INTO holdfast_event_parked OVERRIDING SYSTEM VALUE
+        SELECT * FROM json_populate_record(NULL::holdfast_event_parked, ${JSON.stringify(first)})`;
+      await change(-1, (tx) => restore.execute(tx));
+    }
+  });
+}
+
+it('keeps a parked event whose release it read before a failover lost it', async () => {
+  await using clock = await startParked();
+  await clock.publish(2);
+  await expect.poll(clock.parked).toHaveLength(2);
+  loseReleaseAround('due', clock);
+  await clock.database.updateTable('holdfast_event_parked').set({ due: 0 }).execute();
+  await clock.publish(3);
+  await expect.poll(clock.seen).toEqual([1, 2, 3]);
+}, 40_000);
+
+it('lets no event overtake a parked one whose release it read before a failover lost it', async () => {
+  await using clock = await startParked();
+  loseReleaseAround('blockedKeys', clock);
+  await clock.publish(2);
+  await expect.poll(clock.parked).toHaveLength(2);
+  expect(await clock.seen()).toEqual([]);
+}, 40_000);
