@@ -49,6 +49,18 @@ describe.each(['text', 'json'])('standard output, %s', (format) => {
 });
 
 describe('standard output', () => {
+  it('gets the last line of a quiet process that hangs and is killed', async () => {
+    const child = start(`
+      log.info({ n: 1 });
+      while (process.getActiveResourcesInfo().includes('FSReqCallback')) await new Promise(setImmediate);
+      log.info({ n: 2 });
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5_000);
+      process.kill(process.pid, 'SIGKILL');
+    `);
+    child.stdout.on('data', (text) => text.includes('n=2') && child.kill('SIGKILL'));
+    expect(await textOf(child.stdout)).toMatch(/n=1\n.*n=2\n$/);
+  });
+
   it('drops lines instead of blocking or growing while unread, and reports how many', async () => {
     const child = start(`
       const line = { msg: 'x'.repeat(1000) };

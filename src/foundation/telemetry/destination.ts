@@ -9,7 +9,7 @@ export interface LogDestination {
   write(line: string): void;
   /** Resolves when all lines so far are written, or after a timeout. */
   flush(): Promise<void>;
-  /** For a process that ends now. Waits a bounded time for a slow destination. */
+  /** For a process that ends now. Waits a bounded time for a slow destination, unless it is a terminal. */
   flushSync(): void;
 }
 
@@ -70,8 +70,9 @@ export class FileDestination implements LogDestination {
   #sending: Buffer | undefined;
   #sent = 0;
   #retry: NodeJS.Timeout | undefined;
-  /** Runs after a write, except to a terminal. The lines that arrive until it ends share the next one. */
+  /** Runs after a write of a busy log. The lines that arrive until it ends share the next write. */
   #pause: NodeJS.Timeout | undefined;
+  #second = { startMs: 0, writes: 0 };
   #dropped = 0;
   /** The dropped lines that a notice in flight reports. */
   #reported = 0;
@@ -111,8 +112,8 @@ export class FileDestination implements LogDestination {
   flushSync(): void {
     let rest = Buffer.from(this.#waiting);
     this.#waiting = '';
-    // Bytes already passed to the operating system will be written, though possibly out of order with what
-    // follows. Bytes that it refused must be written here.
+    // The result of a write in flight cannot be known here: it may land after what follows, and a full pipe
+    // takes only part of it. Bytes that are known to be refused must be written here.
     if (this.#retry !== undefined && this.#sending !== undefined) {
       clearTimeout(this.#retry);
       this.#retry = undefined;
@@ -156,9 +157,16 @@ export class FileDestination implements LogDestination {
     }
     if (this.#sending !== undefined) return;
     const isUrgent = this.#flushed.length > 0 || this.#waiting.length > limits.logPausedCharsMax;
-    if (isUrgent || this.#isTerminal) this.#resume();
+    if (isUrgent || this.#isTerminal || this.#countWrite() <= limits.logPromptWritesPerS) this.#resume();
     else this.#pause = setTimeout(this.#resume, limits.logPauseMs).unref();
   };
+
+  /** Returns the number of writes in the current second. */
+  #countWrite(): number {
+    const nowMs = performance.now();
+    if (nowMs - this.#second.startMs >= 1_000) this.#second = { startMs: nowMs, writes: 0 };
+    return ++this.#second.writes;
+  }
 
   readonly #resume = (): void => {
     clearTimeout(this.#pause);

@@ -12,7 +12,9 @@ export const limits = {
   logEntriesMax: 100,
   /** The most field names whose secrecy verdict and JSON form are cached. */
   fieldNamesKnownMax: 1_000,
-  /** The pause after a write, which wakes a thread and the reader. It is skipped if so much is waiting. */
+  /** Writes in a second that no pause follows, so that a quiet process keeps no line waiting. */
+  logPromptWritesPerS: 50,
+  /** The pause after a further write, which wakes a thread and the reader. Skipped if so much is waiting. */
   logPauseMs: 10,
   logPausedCharsMax: 32 * 1024,
   /** The delay before retrying a destination that accepts no more bytes. */

@@ -81,7 +81,8 @@ export function patchFiles(patches: Patches): void {
   // buffered by a crashed process would keep its whole run in memory.
   patches.replace(fs, 'fstatSync', (_, fstat) => (fd, ...rest) => {
     const stats = fstat(fd, ...rest);
-    return fd === 1 || fd === 2 ? Object.assign(stats, { mode: fs.constants.S_IFCHR }) : stats;
+    if (fd === 1 || fd === 2) stats.mode = (rest[0]?.bigint ? BigInt : Number)(fs.constants.S_IFCHR);
+    return stats;
   });
   patches.replace(fs, 'write', (process, write) => (fd, data, ...rest) => {
     if (fd !== 1 && fd !== 2) return write(fd, data, ...rest);
