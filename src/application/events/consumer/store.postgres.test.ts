@@ -1,10 +1,10 @@
 import { sql } from 'kysely';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import { newPostgres } from '../../../storage/database/testing/postgres/index.ts';
-import { defineApi, implement } from '../../api/index.ts';
-import { startServices } from '../../api/testing/index.ts';
-import { defineEvent } from '../index.ts';
+import { defineService } from '../../service/index.ts';
+import { freePort, startUnderTest } from '../../service/testing/index.ts';
+import { defineEvent, withEvents } from '../index.ts';
 import { PartitionStore } from './store.ts';
 
 const Ticked = defineEvent('clock.ticked', z.number(), () => 'one');
@@ -17,21 +17,31 @@ async function startParked() {
     if (attempts++ === 0) throw new Error('Not yet.');
     await tx.insertInto('seen').values({ n }).execute();
   };
-  const clock = implement(defineApi('clock', {}), {
-    database: { migrations: ['CREATE TABLE seen (id SERIAL, n INTEGER)'] },
-    handlers: {},
-    publishes: [Ticked],
-    consumers: { own: { on: Ticked, backoffMs: 60_000, handle } },
+  const { env, remove } = await newPostgres();
+  onTestFinished(remove);
+  const port = await freePort();
+  let database = null;
+  const definition = defineService({
+    name: 'clock',
+    database: { migrations: ['CREATE TABLE seen (id {id}, n INTEGER)'] },
+    addresses: () => ({ clock: `http://127.0.0.1:${port}` }),
+    http(_, context) {
+      database = context.database;
+    },
   });
-  const shop = await startServices([clock], { database: newPostgres });
-  const database = shop.database('clock');
+  const consumers = { own: { on: Ticked, backoffMs: 60_000, handle } };
+  const { stop } = await startUnderTest(withEvents(definition, { publishes: [Ticked], consumers }), {
+    port,
+    env,
+  });
+  onTestFinished(stop);
   const publish = (n) => database.transaction().execute((tx) => tx.publish(Ticked, n));
   const parked = () => database.selectFrom('holdfast_event_parked').selectAll().orderBy('id').execute();
   const seen = async () =>
     (await database.selectFrom('seen').select('n').orderBy('id').execute()).map(({ n }) => n);
   await publish(1);
   await expect.poll(parked).toHaveLength(1);
-  return { database, publish, parked, seen, [Symbol.asyncDispose]: () => shop[Symbol.asyncDispose]() };
+  return { database, publish, parked, seen };
 }
 
 /** Before the next call of `method`, another worker releases the first event. A failover then loses that. */
@@ -57,7 +67,7 @@ function loseReleaseAround(method, { database, parked }) {
 }
 
 it('keeps a parked event whose release it read before a failover lost it', async () => {
-  await using clock = await startParked();
+  const clock = await startParked();
   await clock.publish(2);
   await expect.poll(clock.parked).toHaveLength(2);
   loseReleaseAround('due', clock);
@@ -67,7 +77,7 @@ it('keeps a parked event whose release it read before a failover lost it', async
 }, 40_000);
 
 it('lets no event overtake a parked one whose release it read before a failover lost it', async () => {
-  await using clock = await startParked();
+  const clock = await startParked();
   loseReleaseAround('blockedKeys', clock);
   await clock.publish(2);
   await expect.poll(clock.parked).toHaveLength(2);

@@ -2,7 +2,7 @@ import { type Kysely, sql } from 'kysely';
 import type { Random } from '../../../foundation/host/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { inTransaction, nextVersion, ownTables, type Partition, type Tables } from '../schema.ts';
+import { nextVersion, ownTables, type Partition, type Tables } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
 import { addReceipt, withoutReceived } from './receipts.ts';
 
@@ -147,7 +147,9 @@ export class PartitionStore {
    * state, and `save` would then accept what was decided from it. The transaction keeps both on one server.
    */
   #readAt<T>(at: CursorRow, read: (tx: Kysely<Tables>) => Promise<T>): Promise<T> {
-    return inTransaction(this.#database, async (tx) => {
+    const builder = this.#database.transaction().setIsolationLevel('read committed');
+    return builder.setAccessMode('read only').execute(async (transaction) => {
+      const tx = ownTables(transaction);
       const result = await read(tx);
       const stored = await tx
         .selectFrom('holdfast_event_cursors')

@@ -177,7 +177,7 @@ export class PartitionWorker {
       log.warn({ consumer, error: `${source} has a new database, whose events are read from the start.` });
     }
     if ((page.lost ?? 0) > 0) {
-      const error = `${source} has lost ${page.lost} events that this consumer has already handled.`;
+      const error = `${source} has lost ${page.lost} events that this consumer has already read.`;
       log.error({ status: 'consumer ahead of its producer', consumer, error });
     }
     if (page.missed === 0) return;
