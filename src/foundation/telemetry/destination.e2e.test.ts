@@ -40,6 +40,11 @@ describe.each(['text', 'json'])('standard output, %s', (format) => {
     expect(lines.at(-1)).toMatch(/n"?[=:]1999/);
   });
 
+  it('stdout gets the lines of an exit listener', async () => {
+    const child = start(`process.on('exit', () => [1, 2].forEach((n) => log.info({ n })));`, format);
+    expect(await textOf(child.stdout)).toMatch(/n"?[=:]1.*\n.*n"?[=:]2/);
+  });
+
   it('stdout gets the last line of a process that crashes', async () => {
     const child = start(`log.info({ n: 1 }); log.fatal({ n: 2 }); throw new Error('bug');`, format);
     const text = await textOf(child.stdout);

@@ -21,7 +21,11 @@ export function writeTo(write: (line: string) => void): LogDestination {
 /** The destinations with lines to write. */
 const open = new Set<FileDestination>();
 
+/** Set once the process exits, when nothing runs in the background any more. */
+let isExiting = false;
+
 function flushAll(): void {
+  isExiting = true;
   for (const destination of open) destination.flushSync();
 }
 
@@ -94,7 +98,8 @@ export class FileDestination implements LogDestination {
       return;
     }
     this.#waiting += line;
-    if (this.#sending === undefined && this.#pause === undefined) this.#sendNext();
+    if (isExiting) this.flushSync();
+    else if (this.#sending === undefined && this.#pause === undefined) this.#sendNext();
   }
 
   flush(): Promise<void> {
@@ -120,7 +125,9 @@ export class FileDestination implements LogDestination {
       rest = Buffer.concat([this.#sending.subarray(this.#sent), rest]);
       this.#sending = undefined;
     }
-    if (!this.#gone) writeWithin(this.#fd, rest, limits.logFlushTimeoutMs);
+    if (this.#gone || writeWithin(this.#fd, rest, limits.logFlushTimeoutMs)) return;
+    // Otherwise each line of a later exit listener would wait again.
+    this.#gone = isExiting;
   }
 
   #sendNext(): void {
@@ -209,7 +216,8 @@ function isBusy(error: NodeJS.ErrnoException): boolean {
   return error.code === 'EAGAIN' || error.code === 'EBUSY';
 }
 
-function writeWithin(fd: number, bytes: Buffer, timeoutMs: number): void {
+/** Returns whether all bytes were written. */
+function writeWithin(fd: number, bytes: Buffer, timeoutMs: number): boolean {
   const untilMs = performance.now() + timeoutMs;
   const never = new Int32Array(new SharedArrayBuffer(4));
   let sent = 0;
@@ -217,8 +225,9 @@ function writeWithin(fd: number, bytes: Buffer, timeoutMs: number): void {
     try {
       sent += writeSync(fd, bytes, sent);
     } catch (error) {
-      if (!isBusy(error as NodeJS.ErrnoException) || performance.now() > untilMs) return;
+      if (!isBusy(error as NodeJS.ErrnoException) || performance.now() > untilMs) return false;
       Atomics.wait(never, 0, 0, 5);
     }
   }
+  return true;
 }

@@ -12,7 +12,7 @@ export const limits = {
   logEntriesMax: 100,
   /** The most field names whose secrecy verdict and JSON form are cached. */
   fieldNamesKnownMax: 1_000,
-  /** Writes in a second that no pause follows, so that a quiet process keeps no line waiting. */
+  /** Writes in a second that no pause follows, so that no line of a quiet process waits for a timer. */
   logPromptWritesPerS: 50,
   /** The pause after a further write, which wakes a thread and the reader. Skipped if so much is waiting. */
   logPauseMs: 10,
