@@ -7,11 +7,15 @@ import { collectGarbage, services } from './set-up.ts';
 
 it('keeps no finished run in memory, although a process was logging when it ended', async () => {
   const loggers = [];
-  const invariant = () => {
+  const invariant = async () => {
     const log = createLogger({ level: 'info', format: 'json' });
     loggers.push(new WeakRef(log));
     setInterval(() => log.info('tick'), 5);
-    log.info('started');
+    // Lines are gathered only after a number of writes.
+    for (let n = 0; n < 100; n++) {
+      log.info('started');
+      await new Promise((resolve) => setTimeout(resolve, 1));
+    }
   };
   await simulate({ ...scenario, services, invariant, seeds: 3 });
   await setImmediate();
