@@ -1,4 +1,4 @@
-import { type Generated, type Kysely, type RawBuilder, sql } from 'kysely';
+import { type AccessMode, type Generated, type Kysely, type RawBuilder, sql } from 'kysely';
 import type { Random } from '../../foundation/host/index.ts';
 import type { Database, Migrations } from '../../storage/database/index.ts';
 
@@ -73,9 +73,10 @@ export const ownTables = (db: { withoutPlugins(): unknown }): Kysely<Tables> =>
 export function inTransaction<T>(
   database: Database<unknown>,
   work: (tx: Kysely<Tables>) => Promise<T>,
+  accessMode?: AccessMode,
 ): Promise<T> {
   const builder = database.transaction().setIsolationLevel('read committed');
-  return builder.execute((tx) => work(ownTables(tx)));
+  return (accessMode ? builder.setAccessMode(accessMode) : builder).execute((tx) => work(ownTables(tx)));
 }
 
 export async function migrate<T>(database: Database<T>): Promise<void> {

@@ -2,7 +2,7 @@ import { type Kysely, sql } from 'kysely';
 import type { Random } from '../../../foundation/host/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { nextVersion, ownTables, type Partition, type Tables } from '../schema.ts';
+import { inTransaction, nextVersion, ownTables, type Partition, type Tables } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
 import { addReceipt, withoutReceived } from './receipts.ts';
 
@@ -33,18 +33,16 @@ const waiting: Failed = { state: 'waiting', attempts: 0, due: null, error: '' };
 export class PartitionStore {
   readonly #partition: Partition;
   readonly #database: ServiceContext['database'];
-  readonly #tables: Kysely<Tables>;
   readonly #random: Random;
 
   constructor(partition: Partition, { database, host }: ServiceContext) {
     this.#random = host.random;
     this.#partition = partition;
     this.#database = database;
-    this.#tables = ownTables(database);
   }
 
   async load(): Promise<Cursor> {
-    const { due, parked, ...row } = await this.#tables
+    const { due, parked, ...row } = await ownTables(this.#database)
       .selectFrom('holdfast_event_cursors')
       .selectAll()
       .select([
@@ -147,9 +145,7 @@ export class PartitionStore {
    * state, and `save` would then accept what was decided from it. The transaction keeps both on one server.
    */
   #readAt<T>(at: CursorRow, read: (tx: Kysely<Tables>) => Promise<T>): Promise<T> {
-    const builder = this.#database.transaction().setIsolationLevel('read committed');
-    return builder.setAccessMode('read only').execute(async (transaction) => {
-      const tx = ownTables(transaction);
+    const readAndCheck = async (tx: Kysely<Tables>): Promise<T> => {
       const result = await read(tx);
       const stored = await tx
         .selectFrom('holdfast_event_cursors')
@@ -158,10 +154,11 @@ export class PartitionStore {
         .executeTakeFirst();
       if (stored?.version !== at.version) throw new StaleCursor();
       return result;
-    });
+    };
+    return inTransaction(this.#database, readAndCheck, 'read only');
   }
 
-  #parked(from = this.#tables) {
+  #parked(from = ownTables(this.#database)) {
     return from.selectFrom('holdfast_event_parked').where((eb) => eb.and(this.#partition));
   }
 }
