@@ -112,7 +112,8 @@ export interface Implementation<
   readonly idempotencyRetentionMs?: number | undefined;
   /**
    * Whether other services may call over a link, which is faster than HTTP but bypasses Fastify's hooks. The
-   * default is true, unless the service has `http`, which may add such hooks.
+   * default is true, unless the service has `http`, which may add such hooks. A gateway uses the link only if
+   * the service has no `http`.
    */
   readonly link?: boolean | undefined;
   /** Adds routes that are not in the contract. */
@@ -168,7 +169,7 @@ export function implement<
     options.sagas !== undefined ||
     options.actions !== undefined ||
     api.bindings.some(({ operation }) => operation.idempotencyKey !== undefined);
-  return {
+  const service: TypedService<A> = {
     ...options,
     name: api.name,
     api,
@@ -182,10 +183,14 @@ export function implement<
       app.addHook('onClose', close);
       refuseOtherRoutes(app, api);
       addEndpoints(app, endpoints, context);
-      if (implementation.link ?? options.http === undefined) await context.serveOverLink?.(endpoints);
+      const isPlain = options.http === undefined;
+      if (implementation.link ?? isPlain)
+        await context.serveOverLink?.(endpoints, isPlain ? own : undefined);
       await options.http?.(app, scope);
     },
   };
+  const own = service.http;
+  return service;
 }
 
 /** A path parameter may spell a route that the client's contract lacks: a newer one, or one of `http`. */

@@ -1,20 +1,11 @@
-import type { IncomingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
 import { AssertionFailure } from '../../foundation/std/index.ts';
-import {
-  addresseeHeader,
-  type CallContext,
-  contextFromHeaders,
-  needsAddressee,
-  runInContext,
-} from '../../network/calls/serving/index.ts';
-import { FieldNames, limits as http1Limits, RequestReader } from '../../network/http1/index.ts';
+import { type CallContext, contextFromHeaders, runInContext } from '../../network/calls/serving/index.ts';
 import { writeBatched } from './batching.ts';
 import { errorHeaders, toErrorResponse } from './errors.ts';
 import type { DirectPort, DirectReply, DirectRoute } from './front.ts';
+import { dateLine, rawRequestParser, responseStart } from './raw-http.ts';
 import type { Serving } from './serving.ts';
-
-const { STATUS_CODES } = process.getBuiltinModule('node:http');
 
 /** A last path segment that needs no decoding. */
 const plainSegment = /^[\w~:@-][\w~:@.-]{0,199}$/;
@@ -27,11 +18,7 @@ const plainSegment = /^[\w~:@-][\w~:@.-]{0,199}$/;
 export class DirectRoutes {
   readonly #options: Serving;
   readonly #routes: readonly (DirectRoute & { readonly prefix: string; readonly param: string })[];
-  /** All connections share it, because a request is read within one call. */
-  readonly #reader: RequestReader;
-  /** The Date header, and the second for which it was formatted. */
-  #date = '';
-  #second = 0;
+  readonly #parse: ReturnType<typeof rawRequestParser>;
 
   constructor(routes: readonly DirectRoute[], options: Serving) {
     this.#options = options;
@@ -39,9 +26,7 @@ export class DirectRoutes {
       const [prefix = '', param = ''] = route.path.split(':');
       return { ...route, prefix, param };
     });
-    const headBytesMax = Math.min(http1Limits.headBytesMax, options.limits.headBytesMax);
-    const fieldsMax = Math.min(http1Limits.fieldsMax, options.limits.headersMax);
-    this.#reader = new RequestReader(new FieldNames(), { ...http1Limits, headBytesMax, fieldsMax });
+    this.#parse = rawRequestParser(options.limits);
   }
 
   /** Takes a paused connection and its first bytes. */
@@ -78,26 +63,21 @@ export class DirectRoutes {
 
   /** Returns false, without any effect, if the app must serve the request. */
   #serve(socket: Socket, bytes: Buffer, port: DirectPort, responded: () => void): boolean {
-    const { host, limits, intake, requests } = this.#options;
-    const reader = this.#reader;
-    reader.reset();
-    const end = reader.take(bytes, 0);
-    const { method, target, bodyLength } = reader;
-    if (end < 0 || bodyLength !== bytes.length - end || bodyLength > limits.bodyBytesMax) return false;
-    if (reader.isHttp10 || !reader.isKeptAlive || reader.expectsContinue || reader.upgrade) return false;
+    const { host, intake, requests } = this.#options;
+    const raw = this.#parse(bytes);
+    if (raw === undefined) return false;
+    const { method, target, headers } = raw;
     const route = this.#routes.find((each) => each.method === method && target.startsWith(each.prefix));
     const segment = target.slice(route?.prefix.length);
     if (route === undefined || !plainSegment.test(segment)) return false;
-    const headers = this.#headers();
-    if (headers === undefined || intake.isMisdirected(headers) || !intake.tryEnter()) return false;
+    if (intake.isMisdirected(headers) || !intake.tryEnter()) return false;
     const startedAtMs = host.clock.nowMs();
     const context = contextFromHeaders(headers, host.clock, host.random, requests?.startTrace);
-    const reply = new Reply((status, own, body) => {
-      const addressee = needsAddressee(status) ? headers[addresseeHeader] : undefined;
-      const lines = addressee === undefined ? own : `${own}${addresseeHeader}: ${addressee}\r\n`;
+    const reply = new Reply((status, lines, body) => {
       const endedAtMs = host.clock.nowMs();
       const isOpen = socket.writable;
-      if (isOpen) writeBatched(socket, this.#textOf(status, lines, body, port.isDraining()), 'utf8');
+      const text = responseStart(status, raw) + lines + this.#textOf(body, port.isDraining());
+      if (isOpen) writeBatched(socket, text, 'utf8');
       requests?.ended({
         context,
         method,
@@ -114,7 +94,7 @@ export class DirectRoutes {
     context.endsWith(reply);
     requests?.begins(context);
     port.requested(socket);
-    const request = { params: { [route.param]: segment }, headers, body: bytes.subarray(end) };
+    const request = { params: { [route.param]: segment }, headers, body: raw.body };
     this.#handle(context, route, request, reply);
     return true;
   }
@@ -138,27 +118,12 @@ export class DirectRoutes {
     }
   }
 
-  /** Undefined if a header is repeated, or the body is compressed. */
-  #headers(): IncomingHttpHeaders | undefined {
-    const { head } = this.#reader;
-    const headers: IncomingHttpHeaders = {};
-    for (let index = 0; index < head.fieldCount; index++) {
-      const name = head.nameAt(index);
-      if (headers[name] !== undefined) return undefined;
-      headers[name] = head.valueAt(index);
-    }
-    return headers['content-encoding'] === undefined ? headers : undefined;
-  }
-
-  #textOf(status: number, lines: string, body: string, isLast: boolean): string {
-    const second = Math.floor(Date.now() / 1_000);
-    if (second !== this.#second) [this.#second, this.#date] = [second, new Date().toUTCString()];
+  /** Returns the last headers and the body. */
+  #textOf(body: string, isLast: boolean): string {
     const keptS = Math.floor(this.#options.limits.keepAliveTimeoutMs / 1_000);
     const connection = isLast ? 'close' : `keep-alive\r\nKeep-Alive: timeout=${keptS}`;
-    return (
-      `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n${lines}content-length: ${Buffer.byteLength(body)}\r\n` +
-      `Date: ${this.#date}\r\nConnection: ${connection}\r\n\r\n${body}`
-    );
+    const length = `content-length: ${Buffer.byteLength(body)}\r\n`;
+    return `${length}${dateLine()}Connection: ${connection}\r\n\r\n${body}`;
   }
 }
 

@@ -12,7 +12,9 @@ export interface EndpointRequest {
   readonly query: Readonly<Record<string, string | readonly string[]>>;
   readonly headers: IncomingHttpHeaders;
   readonly body: unknown;
-  readonly socket?: Partial<Pick<Socket, 'remoteAddress' | 'localAddress' | 'localPort'>> | undefined;
+  readonly socket?:
+    | { readonly [Name in 'remoteAddress' | 'localAddress' | 'localPort']?: Socket[Name] | undefined }
+    | undefined;
   /** Set for an endpoint with `needsHttp`. */
   readonly http?: {
     /** The body as it was sent, and the service's limit for it, which is not enforced here. */

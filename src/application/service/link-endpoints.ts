@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net';
 import { parse as parseQuery } from 'node:querystring';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import type { Address, Connection, ConnectionHandlers } from '../../foundation/host/index.ts';
@@ -17,6 +18,7 @@ import {
   callLinkLimits,
   currentContext,
   encodeResponse,
+  forwardMetadata,
   type LinkRequestLines,
   linkKinds,
   linkMetadata,
@@ -24,18 +26,27 @@ import {
   runInContext,
   tooLargeStatus,
 } from '../../network/calls/serving/index.ts';
-import { Links, linkMagic, type Reply } from '../../network/link/index.ts';
+import {
+  type Link,
+  type LinkStream,
+  Links,
+  linkMagic,
+  type Reply,
+  type StreamHandlers,
+} from '../../network/link/index.ts';
 import { callerCheck } from './callers.ts';
+import { suspiciousBody } from './endpoint-router.ts';
 import type { Endpoint, EndpointHeaders, EndpointRequest } from './endpoints.ts';
 import { defaultErrorBody, toErrorResponse } from './errors.ts';
+import { ForwardedRequests, refuseForwarded } from './forwarded-requests.ts';
 import type { Serving } from './serving.ts';
 
 export interface LinkEndpointsOptions extends Serving {
   readonly clusterKey: string | undefined;
+  /** Whether gateways may forward their clients' requests. */
+  readonly takesForwarded: boolean;
 }
 
-/** The HTTP parser rejects keys that could reach a prototype. A body that may have one is left to it. */
-const suspiciousBody = /__proto__|constructor|\\u00[4-7]/;
 const empty = {};
 const typedHeaders = { accept: envelopeType };
 
@@ -52,11 +63,15 @@ export class LinkEndpoints {
   readonly #routes: ReadonlyMap<string, Endpoint>;
   /** Each calling service has links of its own, so that none can take the place of another's. */
   readonly #links = new Map<string | undefined, Links>();
+  readonly #forwarded: ForwardedRequests | undefined;
+  /** The addresses and the caller of each accepted connection. */
+  readonly #sockets = new WeakMap<object, EndpointRequest['socket']>();
   #registered: { readonly address: string; readonly session: string } | undefined;
   #isDraining = false;
 
   constructor(endpoints: readonly Endpoint[], options: LinkEndpointsOptions) {
     this.#options = options;
+    if (options.takesForwarded) this.#forwarded = new ForwardedRequests(endpoints, options);
     const served = endpoints.filter(({ needsHttp }) => !needsHttp);
     this.#routes = new Map(
       served.map((endpoint) => [`${endpoint.method} ${endpoint.path}`, guarded(endpoint)]),
@@ -67,11 +82,11 @@ export class LinkEndpoints {
   start(registered: Address, session: string): void {
     const address = authorityOf(registered);
     if (readAddress(address) === undefined) return;
-    this.metadata = linkMetadata;
+    this.metadata = { ...linkMetadata, ...(this.#forwarded && forwardMetadata) };
     this.#registered = { address, session };
   }
 
-  accept(connection: Connection, caller: string | undefined): ConnectionHandlers {
+  accept(connection: Connection, caller: string | undefined, tcp: Socket): ConnectionHandlers {
     const registered = this.#registered;
     if (registered === undefined || this.#isDraining) {
       connection.destroy();
@@ -82,11 +97,14 @@ export class LinkEndpoints {
     const request = (_link: unknown, kind: number, payload: Uint8Array, reply: Reply): void => {
       if (kind !== linkKinds.call || !this.#admit(payload, reply, socket)) reply.refuse('Use HTTP.');
     };
-    const listener = { up: ignore, down: ignore, message: ignore, request };
+    const listener = { up: ignore, down: ignore, message: ignore, request, stream: this.#acceptStream };
     const options = { host, ...registered, clusterKey, listener, limits: callLinkLimits };
     const links = this.#links.get(caller) ?? new Links(options);
     this.#links.set(caller, links);
-    return links.accept(connection);
+    const handlers = links.accept(connection);
+    const { remoteAddress, localAddress, localPort } = tcp;
+    this.#sockets.set(handlers, withPeerIdentity({ remoteAddress, localAddress, localPort }, caller));
+    return handlers;
   }
 
   drain(): void {
@@ -101,6 +119,18 @@ export class LinkEndpoints {
       [...this.#links.values()].map((links) => new Promise<void>((done) => links.close(done))),
     );
   }
+
+  readonly #acceptStream = (
+    link: Link,
+    kind: number,
+    { buffer, byteOffset, byteLength }: Uint8Array,
+    stream: LinkStream,
+  ): StreamHandlers | undefined => {
+    const socket = link.handlers && this.#sockets.get(link.handlers);
+    if (kind !== linkKinds.forward || this.#forwarded === undefined) return undefined;
+    if (this.#isDraining || socket === undefined) return refuseForwarded(stream);
+    return this.#forwarded.accept(Buffer.from(buffer, byteOffset, byteLength), stream, socket);
+  };
 
   #admit({ buffer, byteOffset, byteLength }: Uint8Array, reply: Reply, socket: object): boolean {
     const { host, limits, intake, requests } = this.#options;

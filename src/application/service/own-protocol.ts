@@ -14,11 +14,14 @@ export interface OwnProtocol {
 
 export type AcceptFrom = (connection: Connection, caller: string | undefined) => ConnectionHandlers;
 
+/** Also gets the socket, to read its addresses. */
+export type AcceptSocket = (...args: [...Parameters<AcceptFrom>, socket: Socket]) => ConnectionHandlers;
+
 /** Hands the connections of the listed services to `accept`, and closes the others. */
 export function ownProtocol(options: {
   readonly magic: Uint8Array;
   readonly callers: Callers | undefined;
-  readonly accept: AcceptFrom;
+  readonly accept: AcceptSocket;
   readonly network: Network;
   readonly log: Logger;
 }): OwnProtocol {
@@ -37,7 +40,7 @@ export function ownProtocol(options: {
       socket.destroy();
       return;
     }
-    network.adopt?.(socket, (connection) => accept(connection, caller));
+    network.adopt?.(socket, (connection) => accept(connection, caller, socket));
   };
   return { magic, take };
 }

@@ -26,7 +26,7 @@ import { PortListener } from './listener.ts';
 import { serviceLogger } from './logger.ts';
 import { addressOf, checkPort, checkRealHost, openPort } from './open-port.ts';
 import { noOutbound, openOutbound } from './outbound.ts';
-import { type AcceptFrom, ownProtocol } from './own-protocol.ts';
+import { type AcceptSocket, ownProtocol } from './own-protocol.ts';
 import { plaintextWarning } from './plaintext.ts';
 import { PortTls } from './port-tls.ts';
 import { announcedHost, RegistrySide } from './registration.ts';
@@ -226,7 +226,7 @@ class Service implements RunningService {
       acceptWebSockets: (accept) =>
         must(this.#listener, 'WebSockets are accepted by what `http` sets up').acceptWebSockets(accept),
       handleMessage: messageHandler(host, this.#telemetry.requests),
-      serveOverLink: (endpoints) => this.#serveOverLink(endpoints),
+      serveOverLink: (endpoints, setUp) => this.#serveOverLink(endpoints, setUp),
       serveDirectly: (routes) => this.#serveDirectly(routes),
       serveWith: (make) => must(this.#listener, 'a front is set up by `http`').serveWith(make),
     };
@@ -255,11 +255,14 @@ class Service implements RunningService {
     await app.ready();
   }
 
-  async #serveOverLink(endpoints: readonly Endpoint[]): Promise<void> {
+  async #serveOverLink(endpoints: readonly Endpoint[], setUp?: ServiceDefinition['http']): Promise<void> {
     // Links would bypass the deliberate bugs of `--break`, which are Fastify hooks.
     if (this.#env.broken !== undefined) return;
     const { LinkEndpoints } = await import('./link-endpoints.ts');
-    const served = new LinkEndpoints(endpoints, { ...this.#serving, clusterKey: this.#env.clusterKey });
+    // A definition that wraps `http` may add hooks and routes, which a client's request must not bypass.
+    const takesForwarded = setUp === this.#definition.http && this.#definition.rewriteUrl === undefined;
+    const { clusterKey } = this.#env;
+    const served = new LinkEndpoints(endpoints, { ...this.#serving, clusterKey, takesForwarded });
     this.#linkEndpoints = served;
     this.#acceptConnections(served.magic, everyService, served.accept.bind(served));
     this.#drainCallbacks.push(() => served.drain());
@@ -271,7 +274,7 @@ class Service implements RunningService {
     must(this.#listener, 'routes are set up by `http`').serveDirectly(direct.accept.bind(direct));
   }
 
-  #acceptConnections(magic: Uint8Array, callers: Callers | undefined, accept: AcceptFrom): void {
+  #acceptConnections(magic: Uint8Array, callers: Callers | undefined, accept: AcceptSocket): void {
     const { network } = this.#options.host;
     const listener = must(this.#listener, 'connections are accepted by what `http` sets up');
     listener.speak(ownProtocol({ magic, callers, accept, network, log: this.log }));

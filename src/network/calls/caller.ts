@@ -11,6 +11,7 @@ import type { CallOptions, Upstream } from './driver/upstream.ts';
 import type { CallsEvent, Detail } from './events.ts';
 import type { GrpcConnections } from './grpc/connections.ts';
 import type { CallResponse } from './http/response.ts';
+import type { LinkConnections } from './link/connections.ts';
 import type { LinkTerms } from './link/exchange.ts';
 import type { UpstreamPolicy } from './policy.ts';
 
@@ -103,6 +104,8 @@ export interface Calls {
   adopt(policies: Readonly<Record<string, UpstreamPolicy>>): void;
   /** Returns the gRPC connections that all calls of this process share, for a custom transport. */
   grpcConnections(): Promise<GrpcConnections>;
+  /** @internal For the gateway. It is undefined if links are off. */
+  readonly forward?: LinkConnections['forward'] | undefined;
   /** Resolves a service now, so that its first call neither waits nor fails if the registry goes down. */
   prepare(service: string): void;
   /** Returns the client-side state of one service, or of all services called so far. */

@@ -71,6 +71,10 @@ class ProcessCalls implements Calls, Caller {
     }
   }
 
+  get forward(): Calls['forward'] {
+    return this.#links?.forward;
+  }
+
   get clock(): Clock {
     return this.#options.host.clock;
   }

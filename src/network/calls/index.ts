@@ -59,6 +59,7 @@ export {
   type ResponseHeaders,
 } from './http/response.ts';
 export { limits } from './limits.ts';
+export { takesForwarded } from './link/connections.ts';
 export type { Balance, UpstreamPolicy } from './policy.ts';
 export {
   formatTraceparent,

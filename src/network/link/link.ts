@@ -1,3 +1,4 @@
+import type { ConnectionHandlers } from '../../foundation/host/index.ts';
 import type { Introduction } from './core/handshake-events.ts';
 
 /**
@@ -10,6 +11,8 @@ export interface Link {
   readonly address: string;
   /** Undefined while the link is down. */
   readonly peer: Peer | undefined;
+  /** @internal What `Links.accept` returned for the current connection, if the peer dialled it. */
+  readonly handlers?: ConnectionHandlers | undefined;
   /** Whether nothing has been received from the peer for `silenceMs`. */
   readonly silent: boolean;
   /** Bytes accepted but not yet written to the connection. */

@@ -63,6 +63,10 @@ export class PeerLink implements Link {
     return this.#closed ? undefined : this.#peer;
   }
 
+  get handlers(): Channel | undefined {
+    return this.#open?.channel;
+  }
+
   get silent(): boolean {
     return this.#open?.liveness.silent ?? false;
   }

@@ -180,7 +180,7 @@ export class ProxiedRequest implements ForwardingObserver {
       responseLines: responseLines + corsLines,
       hasCors,
     };
-    const forwarding = new Forwarding(client, request, this.#activeConfig.options.pool, this);
+    const forwarding = new Forwarding(client, request, this.#activeConfig.options, this);
     this.#sinceMs = this.#nowMs;
     this.#load.begin();
     client.forward(forwarding);

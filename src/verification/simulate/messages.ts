@@ -19,13 +19,15 @@ type Protocol = 'http' | 'link' | 'HTTP/2' | 'WebSocket' | 'TCP';
 
 const background = /^\w+ \/(_holdfast\/(events|coordinator)|health|ready)/;
 /** The frame types of `network/link/wire.ts` that carry something of the application. */
-const frames = { message: 17, request: 18, response: 19 };
+const frames = { message: 17, request: 18, response: 19, streamOpen: 21, streamData: 22, streamEnd: 23 };
 
 /** Splits the bytes of one connection into messages. A process writes a message's head in one event. */
 export class Conversation {
   #protocol: Protocol | undefined;
   /** The labels of requests without a response: by id on a link, and the last one otherwise. */
   readonly #open = new Map<number, string>();
+  /** The streams on which a gateway awaits the head of a response. */
+  readonly #forwarded = new Set<number>();
 
   /** HTTP/2 has dates in it. A WebSocket's key and masks may come from a copy of a real `randomBytes`. */
   isRepeatable(bytes: Buffer): boolean {
@@ -35,7 +37,7 @@ export class Conversation {
 
   read(bytes: Buffer, isClient: boolean): Message[] {
     this.#protocol ??= protocolOf(bytes);
-    if (this.#protocol === 'link') return this.#frames(bytes);
+    if (this.#protocol === 'link') return this.#frames(bytes, isClient);
     if (this.#protocol === 'http')
       return [this.#http(bytes.toString('utf8', 0, limits.bodyLengthMax), isClient)];
     const text = this.#protocol === 'WebSocket' ? webSocketText(bytes) : http2Text(bytes, this.#protocol);
@@ -52,21 +54,23 @@ export class Conversation {
     ];
   }
 
-  #http(detail: string, isClient: boolean): Message {
+  #http(detail: string, isClient: boolean, id = 0): Message {
     const [, start, body = ''] =
       /^([A-Z]+ \S+|HTTP\/1\.[01] \d+) [\s\S]*?\r\n\r\n([\s\S]*)$/.exec(detail) ?? [];
     const content = (start === undefined ? detail : body).replace(/(^|\r\n)[0-9a-f]+\r\n(\r\n$)?/g, '');
     if (start?.endsWith(' 101')) this.#protocol = 'WebSocket';
-    const message = this.#message(0, isClient, start?.replace(/^HTTP\S+ /, ''), content, detail);
+    const message = this.#message(id, isClient, start?.replace(/^HTTP\S+ /, ''), content, detail);
     return start === undefined ? { ...message, isContinued: true } : message;
   }
 
-  #frames(bytes: Buffer): Message[] {
+  #frames(bytes: Buffer, isClient: boolean): Message[] {
     const messages: Message[] = [];
     let offset = bytes.subarray(0, linkMagic.length).equals(linkMagic) ? linkMagic.length : 0;
     while (offset + 12 <= bytes.length) {
       const [type, id, start] = [bytes[offset + 4], bytes.readUInt32BE(offset + 8), offset + 12];
       offset = start + bytes.readUInt32BE(offset);
+      const forwarded = this.#readForwarded(type, id, bytes.subarray(start, offset), isClient);
+      if (forwarded !== undefined) messages.push(forwarded);
       if (type !== frames.message && type !== frames.request && type !== frames.response) continue;
       const text = bytes.toString('utf8', start, offset);
       const lines = text.split('\n');
@@ -88,6 +92,25 @@ export class Conversation {
       }
     }
     return messages;
+  }
+
+  /** Returns the message if the frame begins a request that a gateway forwards, or its response. */
+  #readForwarded(
+    type: number | undefined,
+    id: number,
+    payload: Buffer,
+    isClient: boolean,
+  ): Message | undefined {
+    const text = payload.toString('utf8', 0, limits.bodyLengthMax);
+    if (type === frames.streamOpen && /^[A-Z]+ \/\S* HTTP/.test(text)) {
+      this.#forwarded.add(id);
+      return this.#http(text, true, id);
+    }
+    const isResponse = !isClient && (type === frames.streamData || type === frames.streamEnd);
+    if (!isResponse || !this.#forwarded.delete(id)) return undefined;
+    if (text !== '') return this.#http(text, false, id);
+    // The payload of a large frame follows in a write of its own.
+    return this.#message(id, false, undefined, type === frames.streamEnd ? 'use HTTP' : '(large)', '');
   }
 
   #message(

@@ -1,9 +1,9 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Host } from '../../../foundation/host/index.ts';
 import { authorityOf, ignore } from '../../../foundation/std/index.ts';
-import type { Link, Links } from '../../link/index.ts';
+import type { Link, LinkStream, Links, StreamHandlers } from '../../link/index.ts';
 import { type Instance, isRegistered } from '../discovery.ts';
-import { callLinkLimits, linkKinds, linkMetadata } from './wire.ts';
+import { callLinkLimits, forwardMetadata, linkKinds, linkMetadata } from './wire.ts';
 
 interface Connection {
   readonly link: Link;
@@ -45,6 +45,27 @@ export class LinkConnections {
     connection.inFlight -= 1;
     if (connection.inFlight === 0 && !connection.isListed) connection.link.close();
   }
+
+  /** Sends a whole HTTP request on a new stream. Returns undefined if it must use HTTP. */
+  readonly forward = (
+    instance: Instance,
+    request: Uint8Array,
+    handlers: Required<Omit<StreamHandlers, 'writable'>>,
+  ): LinkStream | undefined => {
+    const connection = this.acquire(instance);
+    if (connection === undefined) return undefined;
+    const stream = connection.link.openStream(linkKinds.forward, request, {
+      data: (bytes) => handlers.data(bytes),
+      ended: () => handlers.ended(),
+      closed: (reason) => {
+        this.release(connection);
+        handlers.closed(reason);
+      },
+    });
+    if (stream === undefined) this.release(connection);
+    stream?.end();
+    return stream;
+  };
 
   /** Closes the links to all other instances, each after its calls in flight. */
   retain(instances: readonly Instance[]): void {
@@ -99,5 +120,9 @@ export class LinkConnections {
     });
   }
 }
+
+/** @internal Whether a gateway may forward requests over the instance's link. */
+export const takesForwarded = ({ metadata }: Instance): boolean =>
+  metadata?.forward === forwardMetadata.forward;
 
 const offersLink = ({ metadata }: Instance): boolean => metadata?.link === linkMetadata.link;

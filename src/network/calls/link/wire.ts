@@ -9,10 +9,18 @@
  */
 export const linkMetadata = { link: '1' } as const;
 
+/**
+ * An instance with this metadata also takes a gateway's requests. Each opens a stream with a whole HTTP/1.1
+ * request, and the stream carries the response, whose head is in the first frame. A stream that ends without
+ * a byte was refused unexecuted.
+ */
+export const forwardMetadata = { forward: '1' } as const;
+
 export const linkKinds = {
   call: 1,
   /** A message from the server: it is draining, so further calls must use HTTP. */
   goAway: 2,
+  forward: 3,
 } as const;
 
 export type LinkRequestLines = [
@@ -37,6 +45,8 @@ export const callLinkLimits = {
   deadMs: 60_000,
   linksMax: 1_000,
   flushFramesMax: 16,
+  streamsMax: 1_024,
+  streamsServedMax: 1_024,
   payloadBytesMax: 16 * 1024 * 1024 + 16,
   queueBytesHardMax: 256 * 1024 * 1024,
 } as const;

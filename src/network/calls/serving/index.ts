@@ -16,6 +16,7 @@ export { limits as callLimits } from '../limits.ts';
 export {
   callLinkLimits,
   encodeResponse,
+  forwardMetadata,
   type LinkRequestLines,
   linkKinds,
   linkMetadata,

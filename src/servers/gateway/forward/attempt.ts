@@ -1,8 +1,15 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { addresseeHeader, misdirection, type Sending, type Target } from '../../../network/calls/index.ts';
-import type { ConnectionUser, InstanceConnection } from './connection.ts';
+import {
+  addresseeHeader,
+  misdirection,
+  type Sending,
+  type Target,
+  takesForwarded,
+} from '../../../network/calls/index.ts';
+import type { ConnectionUser, InstanceConnection, ResponseSource } from './connection.ts';
 import { attemptFailure } from './failure.ts';
 import type { Forwarding } from './forwarding.ts';
+import { LinkedRequest, type LinkUser } from './linked-request.ts';
 import { retryAfterMsOf, verdictOf } from './verdict.ts';
 
 /** The maximum number of resends after an idle connection closed while the request was in transit. */
@@ -19,11 +26,11 @@ interface HeldResponse {
  * response byte, it was closed as idle while the request was in transit. A repeatable request is then resent
  * on another connection (RFC 9110, 9.2.2; RFC 9112, 9.3.1).
  */
-export class ForwardedAttempt implements Sending, ConnectionUser {
+export class ForwardedAttempt implements Sending, ConnectionUser, LinkUser {
   readonly method: string;
   readonly target: Target;
   readonly #forwarding: Forwarding;
-  #connection: InstanceConnection | undefined;
+  #connection: ResponseSource | undefined;
   #number: number;
   #hasLeft = false;
   #isSettled = false;
@@ -42,7 +49,26 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     return this.#forwarding.request.upgrade !== undefined;
   }
 
-  begin(isFresh = false): void {
+  /** Uses the instance's link if it can carry the request, and otherwise a connection. */
+  begin(): void {
+    const { instance } = this.target;
+    if (takesForwarded(instance) && this.#forwarding.fitsLink) {
+      const linked = new LinkedRequest(instance, this);
+      const request = this.#forwarding.wholeRequest(linked.authority, this.target);
+      this.#connection = linked;
+      this.#hasLeft = true;
+      if (!linked.send(this.#forwarding.calls, request)) this.refused();
+    } else {
+      this.#connect(false);
+    }
+  }
+
+  refused(): void {
+    this.#hasLeft = false;
+    this.#connect(false);
+  }
+
+  #connect(isFresh: boolean): void {
     const { pool } = this.#forwarding;
     const { instance } = this.target;
     const connection = (isFresh ? undefined : pool.take(instance)) ?? pool.open(instance);
@@ -63,7 +89,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     this.#forwarding.writeRequest(connection, this.target, this.#number);
   }
 
-  responded(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean {
+  responded(connection: ResponseSource, bytes: Buffer, from: number, to: number): boolean {
     const { writer } = this.#forwarding.client;
     const { status, head } = connection.reader;
     // An application that refuses an upgrade does not echo the target-service header, so none is required.
@@ -111,7 +137,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     );
   }
 
-  body(connection: InstanceConnection, bytes: Buffer): boolean {
+  body(connection: ResponseSource, bytes: Buffer): boolean {
     if (!this.#isPassing) {
       this.#held?.bytes.push(bytes);
       return false;
@@ -132,7 +158,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     this.#forwarding.instanceDrained();
   }
 
-  broken(connection: InstanceConnection, cause: Error): void {
+  broken(connection: ResponseSource, cause: Error): void {
     this.#connection = undefined;
     if (this.#isPassing) {
       this.#forwarding.cutOff();
@@ -140,7 +166,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
       return;
     } else if (this.#mayResend(connection)) {
       this.#resends += 1;
-      this.begin(this.#resends > 1);
+      this.#connect(this.#resends > 1);
       return;
     }
     const error = attemptFailure(cause, this.target.instance, this.#hasLeft);
@@ -175,7 +201,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser {
     this.target.settled(outcome);
   }
 
-  #mayResend(connection: InstanceConnection): boolean {
+  #mayResend(connection: ResponseSource): boolean {
     if (connection.served === 0 || connection.hasResponseBegun || this.#resends >= resendsMax) return false;
     if (!this.#forwarding.isRepeatable) return false;
     const number = this.target.resend();

@@ -13,29 +13,46 @@ import { limits } from '../limits.ts';
 import { BodyEnd } from './body-end.ts';
 import { fieldNames } from './headers.ts';
 
-/** The sender of a request on a connection, which receives the response events. */
-export interface ConnectionUser {
+/** Where a response comes from: a connection, or a stream of a link. */
+export interface ResponseSource {
+  readonly socket: { pause(): void; resume(): void };
+  /** The instance's `host:port`. */
+  readonly authority: string;
+  readonly reader: ResponseReader;
+  readonly bodyEnd: BodyEnd;
+  /** The number of responses that it has carried. */
+  readonly served: number;
+  /** A byte of the current response has arrived. */
+  readonly hasResponseBegun: boolean;
+  destroy(): void;
+}
+
+/** The sender of a request, which receives the response events. */
+export interface ResponseUser {
   readonly method: string;
-  /** Whether the response may switch to another protocol. */
-  readonly mayUpgrade: boolean;
-  /** Called when the connection is writable, which is immediate for a reused one. */
-  connected(connection: InstanceConnection): void;
   /**
    * The response head has arrived. `bytes` from `from` to `to` are body, which may be complete. Returns true
    * if the buffer may be reused for the next read.
    */
-  responded(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean;
+  responded(source: ResponseSource, bytes: Buffer, from: number, to: number): boolean;
+  /** Called with each part of the body. Returns true if the buffer may be reused. */
+  body(source: ResponseSource, bytes: Buffer): boolean;
+  /** Called when the body has ended and the source has been released. */
+  ended(source: ResponseSource): void;
+  /** Called when the source has failed and is closed. */
+  broken(source: ResponseSource, cause: Error): void;
+}
+
+export interface ConnectionUser extends ResponseUser {
+  /** Whether the response may switch to another protocol. */
+  readonly mayUpgrade: boolean;
+  /** Called when the connection is writable, which is immediate for a reused one. */
+  connected(connection: InstanceConnection): void;
   /** An interim response (1xx), such as 100 Continue. */
   informed(connection: InstanceConnection): void;
   /** Called when the server has switched protocols. The user owns the connection from then on. */
   switched(connection: InstanceConnection, bytes: Buffer): void;
-  /** Called with each part of the body. Returns true if the buffer may be reused. */
-  body(connection: InstanceConnection, bytes: Buffer): boolean;
-  /** Called when the body has ended and the connection has been released. */
-  ended(connection: InstanceConnection): void;
   drained(): void;
-  /** Called when the connection has failed and is closed. */
-  broken(connection: InstanceConnection, cause: Error): void;
 }
 
 /**
@@ -43,15 +60,12 @@ export interface ConnectionUser {
  * response before its request, or ambiguous framing. Invariant: it is idle in its pool and being read, or has
  * a user, or is closed.
  */
-export class InstanceConnection {
+export class InstanceConnection implements ResponseSource {
   readonly socket: Socket;
-  /** The instance's `host:port`. */
   readonly authority: string;
   readonly reader: ResponseReader = new ResponseReader(fieldNames, http1Limits);
   readonly bodyEnd: BodyEnd = new BodyEnd();
-  /** The number of responses that it has carried. */
   served = 0;
-  /** A byte of the current response has arrived. */
   hasResponseBegun = false;
   /** Whether the current request has been fully written. */
   hasWholeRequest = false;

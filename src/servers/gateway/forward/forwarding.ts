@@ -3,6 +3,7 @@ import type { HoldfastError } from '../../../foundation/std/index.ts';
 import {
   addresseeHeader,
   type Call,
+  type Calls,
   Exchange,
   formatTraceparent,
   type Instance,
@@ -14,7 +15,7 @@ import { type Translation, translateHeaders } from '../core/public-addresses.ts'
 import { limits } from '../limits.ts';
 import { ForwardedAttempt, notRepeatable } from './attempt.ts';
 import type { ClientConnection } from './client.ts';
-import type { InstanceConnection } from './connection.ts';
+import type { InstanceConnection, ResponseSource } from './connection.ts';
 import { droppedWithFraming } from './headers.ts';
 import type { ConnectionPool } from './pool.ts';
 import { Tunnel } from './tunnel.ts';
@@ -60,6 +61,7 @@ export interface ForwardingObserver {
  */
 export class Forwarding extends Exchange<ForwardedAttempt> {
   readonly pool: ConnectionPool;
+  readonly calls: Calls;
   readonly client: ClientConnection;
   readonly request: ForwardedRequest;
   readonly isRepeatable: boolean;
@@ -80,7 +82,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   #sending: InstanceConnection | undefined;
   #target: Target | undefined;
   /** The connection that the response comes from. */
-  #responding: InstanceConnection | undefined;
+  #responding: ResponseSource | undefined;
   #held: ForwardedAttempt | undefined;
   /** A part of the response has been sent to the client. */
   hasBegun = false;
@@ -89,13 +91,14 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   constructor(
     client: ClientConnection,
     request: ForwardedRequest,
-    pool: ConnectionPool,
+    { pool, calls }: Pick<Forwarding, 'pool' | 'calls'>,
     observer: ForwardingObserver,
   ) {
     super();
     this.client = client;
     this.request = request;
     this.pool = pool;
+    this.calls = calls;
     this.#observer = observer;
     const { bodyLength, isIdempotent } = request;
     this.isRepeatable = isIdempotent && bodyLength >= 0 && bodyLength <= limits.repeatedBodyBytesMax;
@@ -177,17 +180,34 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
 
   // Events from the instance.
 
-  writeRequest(connection: InstanceConnection, target: Target, number: number): void {
+  /** Whether the request is small and has arrived whole. */
+  get fitsLink(): boolean {
+    const { bodyLength, upgrade } = this.request;
+    const isSmall = bodyLength >= 0 && bodyLength <= limits.repeatedBodyBytesMax;
+    return isSmall && upgrade === undefined && this.client.hasWholeRequest;
+  }
+
+  wholeRequest(authority: string, target: Target): Buffer {
+    const head = Buffer.from(this.#requestHead(authority, target, target.attempt), 'latin1');
+    return this.#body.length === 0 ? head : Buffer.concat([head, ...this.#body]);
+  }
+
+  #requestHead(authority: string, target: Target, number: number): string {
     const { method, path, lines, trace } = this.request;
     const { hasWholeRequest } = this.client;
     // The timeout is sent only with a complete request, because the time of an upload does not count.
     const timeoutMs = Math.max(1, Math.floor(target.remainingMs));
     const timeout = hasWholeRequest ? `x-holdfast-timeout-ms: ${timeoutMs}\r\n` : '';
     const attempt = number > 1 ? `x-holdfast-attempt: ${number}\r\n` : '';
-    const start = `${method} ${path} HTTP/1.1\r\nhost: ${connection.authority}\r\n`;
+    const start = `${method} ${path} HTTP/1.1\r\nhost: ${authority}\r\n`;
     const traceparent = `traceparent: ${formatTraceparent(trace, target.spanId)}\r\n`;
     const addressee = target.addressee === undefined ? '' : `${addresseeHeader}: ${target.addressee}\r\n`;
-    const text = `${start}${lines}${addressee}${traceparent}${timeout}${attempt}\r\n`;
+    return `${start}${lines}${addressee}${traceparent}${timeout}${attempt}\r\n`;
+  }
+
+  writeRequest(connection: InstanceConnection, target: Target, number: number): void {
+    const { hasWholeRequest } = this.client;
+    const text = this.#requestHead(connection.authority, target, number);
     this.#sending = connection;
     this.#target = target;
     connection.hasWholeRequest = hasWholeRequest;
@@ -210,7 +230,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
     this.client.wantsBody();
   }
 
-  headOf({ reader, authority }: InstanceConnection): string {
+  headOf({ reader, authority }: ResponseSource): string {
     const { request } = this;
     this.status = reader.status;
     return this.client.writer.headOf(reader, request.responseLines, (lines) =>
@@ -223,7 +243,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   }
 
   /** Forwards the response head. Returns false for backpressure. */
-  passHead(connection: InstanceConnection, bytes: Buffer, from: number, to: number): boolean {
+  passHead(connection: ResponseSource, bytes: Buffer, from: number, to: number): boolean {
     this.#dropHeld();
     this.hasBegun = true;
     this.#responding = connection;
@@ -261,7 +281,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
   }
 
   /** Sends a held response, as far as it has arrived. */
-  passHeld(head: string, bytes: readonly Buffer[], from: InstanceConnection | undefined): void {
+  passHeld(head: string, bytes: readonly Buffer[], from: ResponseSource | undefined): void {
     this.hasBegun = true;
     this.#responding = from;
     const { socket, writer } = this.client;

@@ -1,0 +1,102 @@
+import { authorityOf } from '../../../foundation/std/index.ts';
+import type { Calls, Instance } from '../../../network/calls/index.ts';
+import { limits as http1Limits, incomplete, ResponseReader } from '../../../network/http1/index.ts';
+import type { LinkStream, StreamHandlers } from '../../../network/link/index.ts';
+import { BodyEnd } from './body-end.ts';
+import { MalformedResponse, type ResponseSource, type ResponseUser } from './connection.ts';
+import { fieldNames } from './headers.ts';
+
+/** All requests share it, because a response head arrives whole and is used within one call. */
+const reader = new ResponseReader(fieldNames, http1Limits);
+
+export interface LinkUser extends ResponseUser {
+  /** The instance has not executed the request, and wants it over HTTP. */
+  refused(): void;
+}
+
+/** One request on a stream of the instance's link. Invariant: `ended`, `broken` or `refused` comes last. */
+export class LinkedRequest implements ResponseSource, StreamHandlers {
+  readonly reader: ResponseReader = reader;
+  readonly bodyEnd: BodyEnd = new BodyEnd();
+  readonly authority: string;
+  /** Backpressure withholds the stream's credit. */
+  readonly socket: ResponseSource['socket'] = this;
+  /** A link is never closed for being idle, so its failure calls for no resend. */
+  readonly served = 0;
+  hasResponseBegun = false;
+  readonly #instance: Instance;
+  #user: LinkUser | undefined;
+  #stream: LinkStream | undefined;
+  #isPaused = false;
+  #unconsumedBytes = 0;
+
+  constructor(instance: Instance, user: LinkUser) {
+    this.authority = authorityOf(instance);
+    this.#instance = instance;
+    this.#user = user;
+  }
+
+  /** Returns false if the link cannot take the request now. */
+  send({ forward }: Calls, request: Uint8Array): boolean {
+    this.#stream = forward?.(this.#instance, request, this);
+    return this.#stream !== undefined;
+  }
+
+  pause(): void {
+    this.#isPaused = true;
+  }
+
+  resume(): void {
+    this.#isPaused = false;
+    this.#stream?.consumed(this.#unconsumedBytes);
+    this.#unconsumedBytes = 0;
+  }
+
+  destroy(): void {
+    this.#user = undefined;
+    this.#stream?.reset('The response is no longer wanted.');
+  }
+
+  data({ buffer, byteOffset, byteLength }: Uint8Array): void {
+    const user = this.#user;
+    if (user === undefined) return;
+    const bytes = Buffer.from(buffer, byteOffset, byteLength);
+    this.#unconsumedBytes += byteLength;
+    const from = this.hasResponseBegun ? 0 : this.#readHead(bytes, user.method);
+    if (from < 0) {
+      this.destroy();
+      user.broken(this, new MalformedResponse(reader.problem?.message ?? 'Its head is incomplete.'));
+      return;
+    }
+    const end = this.bodyEnd.take(bytes, from);
+    const to = end === incomplete ? byteLength : end;
+    if (from > 0) user.responded(this, bytes, from, to);
+    else user.body(this, bytes.subarray(0, to));
+    if (end !== incomplete) this.#detach()?.ended(this);
+    else if (!this.#isPaused) this.resume();
+  }
+
+  ended(): void {
+    if (!this.hasResponseBegun) this.#detach()?.refused();
+  }
+
+  closed(reason = 'It ended the response early.'): void {
+    this.#detach()?.broken(this, new Error(reason));
+  }
+
+  /** Returns the offset of the body, or a negative number. */
+  #readHead(bytes: Buffer, method: string): number {
+    this.hasResponseBegun = true;
+    reader.reset();
+    const end = reader.take(bytes, 0, method);
+    if (end < 0 || reader.bodyLength < 0) return incomplete;
+    this.bodyEnd.begin(reader.bodyLength);
+    return end;
+  }
+
+  #detach(): LinkUser | undefined {
+    const user = this.#user;
+    this.#user = undefined;
+    return user;
+  }
+}
