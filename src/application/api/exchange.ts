@@ -12,7 +12,7 @@ export interface OperationRequest {
   readonly cookies: Readonly<Record<string, string | undefined>>;
   /** Under service identity, the service that sent the request: `gateway` for a client's request. */
   readonly caller?: string | undefined;
-  /** The connection's addresses, as for `gateways.clientOf(request)`. A call over a link has none. */
+  /** The connection's addresses, as for `gateways.clientOf(request)`. A typed call over a link has none. */
   readonly socket: {
     readonly remoteAddress: string | undefined;
     readonly localAddress?: string | undefined;
@@ -62,7 +62,8 @@ export function requestOf(method: string, { headers, socket }: EndpointRequest):
 }
 
 /** Headers that the server writes itself. */
-const reservedHeaders = /^(content-(length|type|encoding)|transfer-encoding|connection|x-holdfast-.*)$/;
+const reservedHeaders =
+  /^(content-(length|type|encoding)|transfer-encoding|trailer|connection|x-holdfast-.*)$/;
 
 /** Collects the status and headers of a response. A mistake throws, which is a server error. */
 export class ResponseBuilder implements OperationResponse {

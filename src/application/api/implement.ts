@@ -185,11 +185,11 @@ export function implement<
       addEndpoints(app, endpoints, context);
       const isPlain = options.http === undefined;
       if (implementation.link ?? isPlain)
-        await context.serveOverLink?.(endpoints, isPlain ? own : undefined);
+        await context.serveOverLink?.(endpoints, isPlain ? unwrappedHttp : undefined);
       await options.http?.(app, scope);
     },
   };
-  const own = service.http;
+  const unwrappedHttp = service.http;
   return service;
 }
 

@@ -26,8 +26,8 @@ export class AbandonedHandlers {
     this.#keptMs = keptMs;
   }
 
-  /** Calls back once, when the handler has ended. */
-  keep(response: HandledResponse, ended: () => void): void {
+  /** Calls `ended` once: when the handler's promise settles, or when the returned function is called. */
+  watch(handled: Promise<unknown> | undefined, ended: () => void): () => void {
     const done = (): void => {
       if (!this.#timers.delete(timer)) return;
       timer.cancel();
@@ -35,7 +35,13 @@ export class AbandonedHandlers {
     };
     const timer = this.#clock.setTimer(this.#keptMs, done);
     this.#timers.add(timer);
-    response[handling]?.then(done, done);
+    handled?.then(done, done);
+    return done;
+  }
+
+  /** Calls back once, when the handler has ended. */
+  keep(response: HandledResponse, ended: () => void): void {
+    const done = this.watch(response[handling], ended);
     const end = response.end as (...args: unknown[]) => ServerResponse;
     const respond = (...args: unknown[]): ServerResponse => {
       done();

@@ -71,9 +71,9 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
   readonly handleMessage: HandleMessage;
   /**
    * @internal Also serves these endpoints to typed clients over links. It uses `acceptConnections`. Gateways
-   * use the links too if `setUp` is the definition's `http`, which must then add nothing but these endpoints.
+   * use the links too if the definition's `http` is still `unwrappedHttp`, which adds only these endpoints.
    */
-  serveOverLink?(endpoints: readonly Endpoint[], setUp?: ServiceDefinition['http']): Promise<void>;
+  serveOverLink?(endpoints: readonly Endpoint[], unwrappedHttp?: ServiceDefinition['http']): Promise<void>;
   /** @internal Serves ordinary requests for these routes without Fastify, and so without its hooks. */
   serveDirectly?(routes: readonly DirectRoute[]): Promise<void>;
   /** Serves HTTP/1.1 from raw connections instead of the app. Call it at most once, during start-up. */

@@ -24,7 +24,7 @@ export interface DrainParts {
   readonly grpc: GrpcSide | undefined;
   readonly registry: RegistrySide;
   readonly app: FastifyInstance;
-  readonly linkEndpoints: { close(): Promise<void> } | undefined;
+  readonly linkEndpoints: { delivered(): Promise<void>; close(): Promise<void> } | undefined;
   readonly calls: Calls;
   /** The service's own `onDrain` callbacks. */
   readonly enders: readonly (() => unknown)[];
@@ -86,11 +86,15 @@ function inFlight({ intake, grpc, listener }: DrainParts): number {
   return intake.inFlight + (grpc?.inFlight ?? 0) + listener.inFlight;
 }
 
-/** Waits for all connections to close, and then for handlers that outlive their callers. */
-async function finished({ intake, grpc }: DrainParts, closed: Promise<unknown>): Promise<void> {
+/** Waits for all connections to close, for handlers that outlive their callers, and for links to empty. */
+async function finished(
+  { intake, grpc, linkEndpoints }: DrainParts,
+  closed: Promise<unknown>,
+): Promise<void> {
   await closed;
   await new Promise<void>((resolve) => intake.whenIdle(resolve));
   if (grpc !== undefined) await new Promise<void>((resolve) => grpc.whenIdle(resolve));
+  await linkEndpoints?.delivered();
 }
 
 /** A failure to stop one part must not prevent stopping the others. */

@@ -78,7 +78,10 @@ export function withFallback(own: ErrorBody | undefined, log: Pick<Logger, 'erro
   if (own === undefined) return defaultErrorBody;
   return (response) => {
     try {
-      return own(response) ?? defaultErrorBody(response);
+      const body = own(response) ?? defaultErrorBody(response);
+      // Throws here, and not where the body is sent, if it cannot be serialized.
+      JSON.stringify(body);
+      return body;
     } catch (error) {
       log.error({ status: 'errorBody failed', error });
       return defaultErrorBody(response);

@@ -34,12 +34,12 @@ export class ForwardedRequests {
     if (raw === undefined || raw.target.length > limits.pathPartCharsMax) return refuseForwarded(stream);
     const routed = this.#router.route(raw, socket);
     if (routed === undefined || !intake.tryEnter()) return refuseForwarded(stream);
-    return new ForwardedRequest(this.#serving, raw, routed, stream);
+    return new AdmittedRequest(this.#serving, raw, routed, stream);
   }
 }
 
 /** An admitted request. It is in flight until its handler has ended and its stream has closed. */
-class ForwardedRequest implements StreamHandlers {
+class AdmittedRequest implements StreamHandlers {
   headersSent = false;
   readonly #serving: Serving;
   readonly #raw: RawRequest;
@@ -78,7 +78,7 @@ class ForwardedRequest implements StreamHandlers {
   }
 
   closed(): void {
-    const { host, limits, intake, requests } = this.#serving;
+    const { intake, requests } = this.#serving;
     const { method, target } = this.#raw;
     const [context, route, status] = [this.#context, this.#route, this.#status];
     requests?.ended({ context, method, route, target, status, startedAtMs: this.#startedAtMs });
@@ -87,13 +87,7 @@ class ForwardedRequest implements StreamHandlers {
       return;
     }
     this.#isAbandoned = true;
-    // A handler that never ends must not hold its slot for ever.
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const timer = host.clock.setTimer(limits.abandonedKeptMs, resolve);
-    void Promise.race([promise, this.#handled]).then(() => {
-      timer.cancel();
-      intake.leave();
-    });
+    intake.leaveAfter(this.#handled);
   }
 
   async #handle({ endpoint, request }: Routed): Promise<void> {

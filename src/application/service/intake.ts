@@ -213,6 +213,11 @@ export class Intake {
     this.#onEnd();
   }
 
+  /** Like `leave`, for a request whose caller has left while its handler runs. */
+  leaveAfter(handled: Promise<unknown>): void {
+    this.#abandoned.watch(handled, () => this.leave());
+  }
+
   readonly #onEnd = (): void => {
     this.#inFlight -= 1;
     if (this.#inFlight > 0 || this.#idle.length === 0) return;

@@ -47,6 +47,7 @@ export interface LinkEndpointsOptions extends Serving {
   readonly takesForwarded: boolean;
 }
 
+const busyRetryMs = 20;
 const empty = {};
 const typedHeaders = { accept: envelopeType };
 
@@ -111,6 +112,23 @@ export class LinkEndpoints {
     this.#isDraining = true;
     for (const links of this.#links.values())
       for (const link of links.links()) link.send(linkKinds.goAway, new Uint8Array(0));
+  }
+
+  /**
+   * Resolves when the callers have read all responses, which closing the links could destroy. The first
+   * barrier follows `goAway`, and the second follows the refusals of requests that were then in transit.
+   */
+  async delivered(): Promise<void> {
+    const { clock } = this.#options.host;
+    const barrier = (link: Link): Promise<void> =>
+      new Promise((resolve) =>
+        link.request(linkKinds.barrier, new Uint8Array(0), Number.POSITIVE_INFINITY, ({ kind }) => {
+          if (kind === 'busy') clock.setTimer(busyRetryMs, () => resolve(barrier(link)));
+          else resolve();
+        }),
+      );
+    const links = [...this.#links.values()].flatMap((each) => [...each.links()]);
+    await Promise.all(links.map((link) => barrier(link).then(() => barrier(link))));
   }
 
   async close(): Promise<void> {

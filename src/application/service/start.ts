@@ -226,7 +226,7 @@ class Service implements RunningService {
       acceptWebSockets: (accept) =>
         must(this.#listener, 'WebSockets are accepted by what `http` sets up').acceptWebSockets(accept),
       handleMessage: messageHandler(host, this.#telemetry.requests),
-      serveOverLink: (endpoints, setUp) => this.#serveOverLink(endpoints, setUp),
+      serveOverLink: (endpoints, unwrappedHttp) => this.#serveOverLink(endpoints, unwrappedHttp),
       serveDirectly: (routes) => this.#serveDirectly(routes),
       serveWith: (make) => must(this.#listener, 'a front is set up by `http`').serveWith(make),
     };
@@ -255,12 +255,16 @@ class Service implements RunningService {
     await app.ready();
   }
 
-  async #serveOverLink(endpoints: readonly Endpoint[], setUp?: ServiceDefinition['http']): Promise<void> {
+  async #serveOverLink(
+    endpoints: readonly Endpoint[],
+    unwrappedHttp?: ServiceDefinition['http'],
+  ): Promise<void> {
     // Links would bypass the deliberate bugs of `--break`, which are Fastify hooks.
     if (this.#env.broken !== undefined) return;
     const { LinkEndpoints } = await import('./link-endpoints.ts');
     // A definition that wraps `http` may add hooks and routes, which a client's request must not bypass.
-    const takesForwarded = setUp === this.#definition.http && this.#definition.rewriteUrl === undefined;
+    const takesForwarded =
+      unwrappedHttp === this.#definition.http && this.#definition.rewriteUrl === undefined;
     const { clusterKey } = this.#env;
     const served = new LinkEndpoints(endpoints, { ...this.#serving, clusterKey, takesForwarded });
     this.#linkEndpoints = served;

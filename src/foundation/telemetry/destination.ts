@@ -21,11 +21,11 @@ export function writeTo(write: (line: string) => void): LogDestination {
 /** The destinations with lines to write. */
 const open = new Set<FileDestination>();
 
-/** Set once the process exits, when nothing runs in the background any more. */
-let isExiting = false;
+/** Set once the process exits, when nothing runs in the background any more. Writes wait until then. */
+let exitDeadlineMs: number | undefined;
 
 function flushAll(): void {
-  isExiting = true;
+  exitDeadlineMs = performance.now() + limits.logFlushTimeoutMs;
   for (const destination of open) destination.flushSync();
 }
 
@@ -98,7 +98,7 @@ export class FileDestination implements LogDestination {
       return;
     }
     this.#waiting += line;
-    if (isExiting) this.flushSync();
+    if (exitDeadlineMs !== undefined) this.flushSync();
     else if (this.#sending === undefined && this.#pause === undefined) this.#sendNext();
   }
 
@@ -125,9 +125,9 @@ export class FileDestination implements LogDestination {
       rest = Buffer.concat([this.#sending.subarray(this.#sent), rest]);
       this.#sending = undefined;
     }
-    if (this.#gone || writeWithin(this.#fd, rest, limits.logFlushTimeoutMs)) return;
-    // Otherwise each line of a later exit listener would wait again.
-    this.#gone = isExiting;
+    if (this.#gone || writeUntil(this.#fd, rest, exitDeadlineMs)) return;
+    // A line of a later exit listener must not follow a partial one.
+    this.#gone = exitDeadlineMs !== undefined;
   }
 
   #sendNext(): void {
@@ -217,8 +217,11 @@ function isBusy(error: NodeJS.ErrnoException): boolean {
 }
 
 /** Returns whether all bytes were written. */
-function writeWithin(fd: number, bytes: Buffer, timeoutMs: number): boolean {
-  const untilMs = performance.now() + timeoutMs;
+function writeUntil(
+  fd: number,
+  bytes: Buffer,
+  untilMs = performance.now() + limits.logFlushTimeoutMs,
+): boolean {
   const never = new Int32Array(new SharedArrayBuffer(4));
   let sent = 0;
   while (sent < bytes.length) {

@@ -11,8 +11,8 @@ export const linkMetadata = { link: '1' } as const;
 
 /**
  * An instance with this metadata also takes a gateway's requests. Each opens a stream with a whole HTTP/1.1
- * request, and the stream carries the response, whose head is in the first frame. A stream that ends without
- * a byte was refused unexecuted.
+ * request, and the stream carries the response, whose head is in the first frame. If the stream ends without
+ * a byte, the request was refused and not executed.
  */
 export const forwardMetadata = { forward: '1' } as const;
 
@@ -21,6 +21,8 @@ export const linkKinds = {
   /** A message from the server: it is draining, so further calls must use HTTP. */
   goAway: 2,
   forward: 3,
+  /** A request from the server. The caller refuses it, which shows that it has read everything before it. */
+  barrier: 4,
 } as const;
 
 export type LinkRequestLines = [

@@ -19,6 +19,8 @@ const resendsMax = 8;
 interface HeldResponse {
   readonly head: string;
   readonly bytes: Buffer[];
+  /** Its source broke before the end of the body. */
+  isTruncated?: boolean;
 }
 
 /**
@@ -163,6 +165,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser, LinkUser {
     if (this.#isPassing) {
       this.#forwarding.cutOff();
     } else if (this.#isSettled) {
+      if (this.#held !== undefined) this.#held.isTruncated = true;
       return;
     } else if (this.#mayResend(connection)) {
       this.#resends += 1;
@@ -179,6 +182,10 @@ export class ForwardedAttempt implements Sending, ConnectionUser, LinkUser {
     const held = this.#held;
     if (held === undefined) return;
     this.#held = undefined;
+    if (held.isTruncated) {
+      this.#forwarding.cutOff();
+      return;
+    }
     this.#isPassing = true;
     this.#forwarding.passHeld(held.head, held.bytes, this.#connection);
     this.#connection?.socket.resume();

@@ -180,7 +180,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> {
 
   // Events from the instance.
 
-  /** Whether the request is small and has arrived whole. */
+  /** Whether the request is small and has been fully received. */
   get fitsLink(): boolean {
     const { bodyLength, upgrade } = this.request;
     const isSmall = bodyLength >= 0 && bodyLength <= limits.repeatedBodyBytesMax;

@@ -2,6 +2,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import { setTimeout } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { defineApi, implement } from '../../../application/api/index.ts';
@@ -29,8 +30,15 @@ const Probe = defineApi('up', {
   secret: { output: z.string() },
 });
 
+function observe(channel, listener) {
+  subscribe(channel, listener);
+  afterwards(() => unsubscribe(channel, listener));
+}
+
 async function start({ wrap = (definition) => definition, ...options } = {}) {
   const seen = { http: 0, runs: 0, entered: Promise.withResolvers(), released: Promise.withResolvers() };
+  seen.dialled = [];
+  observe('net.client.socket', ({ socket }) => seen.dialled.push(socket));
   const handlers = {
     find: (input) => input,
     fixed: () => 'fixed',
@@ -74,9 +82,7 @@ async function start({ wrap = (definition) => definition, ...options } = {}) {
   };
   const front = await startService(gateway(fixedSource(config)), common);
   afterwards(() => front.drain(100));
-  const count = ({ socket }) => void (socket.localPort === port && seen.http++);
-  subscribe('http.server.request.start', count);
-  afterwards(() => unsubscribe('http.server.request.start', count));
+  observe('http.server.request.start', ({ socket }) => void (socket.localPort === port && seen.http++));
   const get = (path) => fetch(`${front.address}/up${path}`);
   const httpRequestsOf = async (send) => {
     const before = seen.http;
@@ -157,6 +163,15 @@ it.each([
   expect(await who(linked)).toEqual({ ...(await who(plain)), remoteAddress: '127.0.0.1', isOwnPort: true });
 });
 
+it('falls back to the default error format if the custom one cannot be serialized', async () => {
+  const { get } = await start({ errorBody: () => ({ count: 1n }) });
+  const response = await get('/fail/not_found');
+  expect([response.status, await response.json()]).toEqual([
+    404,
+    { error: { code: 'not_found', message: 'No.' } },
+  ]);
+});
+
 const deny = (app) => app.addHook('onRequest', async (_request, reply) => reply.code(403).send());
 
 it.each([
@@ -216,4 +231,20 @@ it('responds with an error when the link breaks before the response', async () =
   await seen.entered.promise;
   await service.drain(0);
   expect([502, 503]).toContain((await held).status);
+});
+
+it('ends a drain only when a stalled gateway has read its responses', async () => {
+  const { service, seen, get } = await start();
+  const held = get('/x/hold');
+  await seen.entered.promise;
+  const socket = seen.dialled.find(
+    (each) => each.remotePort === service.port && each.listenerCount('data') > 0,
+  );
+  socket.pause();
+  const drained = service.drain().then(() => 'drained');
+  seen.released.resolve('done');
+  // Closing a link waits for one second.
+  expect(await Promise.race([drained, setTimeout(2_000, 'waiting')])).toBe('waiting');
+  socket.resume();
+  expect([await (await held).json(), await drained]).toEqual(['done', 'drained']);
 });

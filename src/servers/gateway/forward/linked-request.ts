@@ -21,7 +21,7 @@ export class LinkedRequest implements ResponseSource, StreamHandlers {
   readonly authority: string;
   /** Backpressure withholds the stream's credit. */
   readonly socket: ResponseSource['socket'] = this;
-  /** A link is never closed for being idle, so its failure calls for no resend. */
+  /** A link is never closed for being idle, so a failed request is not resent. */
   readonly served = 0;
   hasResponseBegun = false;
   readonly #instance: Instance;
