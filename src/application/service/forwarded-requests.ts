@@ -4,8 +4,13 @@ import type { LinkStream, StreamHandlers } from '../../network/link/index.ts';
 import { EndpointRouter, type Routed } from './endpoint-router.ts';
 import type { Endpoint, EndpointRequest, EndpointResponse } from './endpoints.ts';
 import { defaultErrorBody, errorHeaders, toErrorResponse, wantsEnvelope } from './errors.ts';
+import type { LinkDelivery } from './link-delivery.ts';
 import { dateLine, type RawRequest, rawRequestParser, responseStart } from './raw-http.ts';
 import type { Serving } from './serving.ts';
+
+interface LinkServing extends Serving {
+  readonly delivery: LinkDelivery;
+}
 
 /** The size of one write to a stream. */
 const pieceBytes = 256 * 1024;
@@ -18,11 +23,11 @@ export function refuseForwarded(stream: LinkStream): StreamHandlers {
 
 /** Serves the HTTP requests that a gateway forwards over a link, each on a stream of its own. */
 export class ForwardedRequests {
-  readonly #serving: Serving;
+  readonly #serving: LinkServing;
   readonly #router: EndpointRouter;
   readonly #parse: ReturnType<typeof rawRequestParser>;
 
-  constructor(endpoints: readonly Endpoint[], serving: Serving) {
+  constructor(endpoints: readonly Endpoint[], serving: LinkServing) {
     this.#serving = serving;
     this.#router = new EndpointRouter(endpoints);
     this.#parse = rawRequestParser(serving.limits);
@@ -41,7 +46,7 @@ export class ForwardedRequests {
 /** An admitted request. It is in flight until its handler has ended and its stream has closed. */
 class AdmittedRequest implements StreamHandlers {
   headersSent = false;
-  readonly #serving: Serving;
+  readonly #serving: LinkServing;
   readonly #raw: RawRequest;
   readonly #route: string;
   readonly #stream: LinkStream;
@@ -52,7 +57,7 @@ class AdmittedRequest implements StreamHandlers {
   #isAbandoned = false;
   #unsent: Buffer | undefined;
 
-  constructor(serving: Serving, raw: RawRequest, routed: Routed, stream: LinkStream) {
+  constructor(serving: LinkServing, raw: RawRequest, routed: Routed, stream: LinkStream) {
     const { host, requests } = serving;
     this.#serving = serving;
     this.#raw = raw;
@@ -78,11 +83,12 @@ class AdmittedRequest implements StreamHandlers {
   }
 
   closed(): void {
-    const { intake, requests } = this.#serving;
+    const { intake, requests, delivery } = this.#serving;
     const { method, target } = this.#raw;
     const [context, route, status] = [this.#context, this.#route, this.#status];
     requests?.ended({ context, method, route, target, status, startedAtMs: this.#startedAtMs });
     if (this.headersSent) {
+      delivery.responded(this.#stream.link);
       intake.leave();
       return;
     }

@@ -39,6 +39,7 @@ import { suspiciousBody } from './endpoint-router.ts';
 import type { Endpoint, EndpointHeaders, EndpointRequest } from './endpoints.ts';
 import { defaultErrorBody, toErrorResponse } from './errors.ts';
 import { ForwardedRequests, refuseForwarded } from './forwarded-requests.ts';
+import { LinkDelivery } from './link-delivery.ts';
 import type { Serving } from './serving.ts';
 
 export interface LinkEndpointsOptions extends Serving {
@@ -47,7 +48,6 @@ export interface LinkEndpointsOptions extends Serving {
   readonly takesForwarded: boolean;
 }
 
-const busyRetryMs = 20;
 const empty = {};
 const typedHeaders = { accept: envelopeType };
 
@@ -64,6 +64,7 @@ export class LinkEndpoints {
   readonly #routes: ReadonlyMap<string, Endpoint>;
   /** Each calling service has links of its own, so that none can take the place of another's. */
   readonly #links = new Map<string | undefined, Links>();
+  readonly #delivery: LinkDelivery;
   readonly #forwarded: ForwardedRequests | undefined;
   /** The addresses and the caller of each accepted connection. */
   readonly #sockets = new WeakMap<object, EndpointRequest['socket']>();
@@ -72,7 +73,10 @@ export class LinkEndpoints {
 
   constructor(endpoints: readonly Endpoint[], options: LinkEndpointsOptions) {
     this.#options = options;
-    if (options.takesForwarded) this.#forwarded = new ForwardedRequests(endpoints, options);
+    const delivery = new LinkDelivery(options);
+    this.#delivery = delivery;
+    if (options.takesForwarded)
+      this.#forwarded = new ForwardedRequests(endpoints, { ...options, delivery });
     const served = endpoints.filter(({ needsHttp }) => !needsHttp);
     this.#routes = new Map(
       served.map((endpoint) => [`${endpoint.method} ${endpoint.path}`, guarded(endpoint)]),
@@ -95,8 +99,8 @@ export class LinkEndpoints {
     }
     const { host, clusterKey } = this.#options;
     const socket = withPeerIdentity({}, caller);
-    const request = (_link: unknown, kind: number, payload: Uint8Array, reply: Reply): void => {
-      if (kind !== linkKinds.call || !this.#admit(payload, reply, socket)) reply.refuse('Use HTTP.');
+    const request = (link: Link, kind: number, payload: Uint8Array, reply: Reply): void => {
+      if (kind !== linkKinds.call || !this.#admit(link, payload, reply, socket)) reply.refuse('Use HTTP.');
     };
     const listener = { up: ignore, down: ignore, message: ignore, request, stream: this.#acceptStream };
     const options = { host, ...registered, clusterKey, listener, limits: callLinkLimits };
@@ -114,21 +118,10 @@ export class LinkEndpoints {
       for (const link of links.links()) link.send(linkKinds.goAway, new Uint8Array(0));
   }
 
-  /**
-   * Resolves when the callers have read all responses, which closing the links could destroy. The first
-   * barrier follows `goAway`, and the second follows the refusals of requests that were then in transit.
-   */
+  /** Resolves when the callers have read all responses, or have had enough time for it. */
   async delivered(): Promise<void> {
-    const { clock } = this.#options.host;
-    const barrier = (link: Link): Promise<void> =>
-      new Promise((resolve) =>
-        link.request(linkKinds.barrier, new Uint8Array(0), Number.POSITIVE_INFINITY, ({ kind }) => {
-          if (kind === 'busy') clock.setTimer(busyRetryMs, () => resolve(barrier(link)));
-          else resolve();
-        }),
-      );
     const links = [...this.#links.values()].flatMap((each) => [...each.links()]);
-    await Promise.all(links.map((link) => barrier(link).then(() => barrier(link))));
+    await Promise.all(links.map((link) => this.#delivery.confirm(link)));
   }
 
   async close(): Promise<void> {
@@ -150,7 +143,12 @@ export class LinkEndpoints {
     return this.#forwarded.accept(Buffer.from(buffer, byteOffset, byteLength), stream, socket);
   };
 
-  #admit({ buffer, byteOffset, byteLength }: Uint8Array, reply: Reply, socket: object): boolean {
+  #admit(
+    link: Link,
+    { buffer, byteOffset, byteLength }: Uint8Array,
+    reply: Reply,
+    socket: object,
+  ): boolean {
     const { host, limits, intake, requests } = this.#options;
     if (this.#isDraining || byteLength > limits.bodyBytesMax) return false;
     const lines = Buffer.from(buffer, byteOffset, byteLength).toString().split('\n') as LinkRequestLines;
@@ -181,6 +179,7 @@ export class LinkEndpoints {
       const response = encodeResponse(status, body, head);
       const fits = response.length <= callLinkLimits.payloadBytesMax;
       reply.answer(fits ? response : encodeResponse(tooLargeStatus, ''));
+      this.#delivery.responded(link);
       requests?.ended({
         context,
         method: endpoint.method,

@@ -110,7 +110,13 @@ export class Conversation {
     if (!isResponse || !this.#forwarded.delete(id)) return undefined;
     if (text !== '') return this.#http(text, false, id);
     // The payload of a large frame follows in a write of its own.
-    return this.#message(id, false, undefined, type === frames.streamEnd ? 'use HTTP' : '(large)', '');
+    return this.#message(
+      id,
+      false,
+      undefined,
+      type === frames.streamEnd ? 'not executed; use HTTP' : '(large)',
+      '',
+    );
   }
 
   #message(

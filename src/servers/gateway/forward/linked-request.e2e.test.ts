@@ -35,10 +35,10 @@ function observe(channel, listener) {
   afterwards(() => unsubscribe(channel, listener));
 }
 
-async function start({ wrap = (definition) => definition, ...options } = {}) {
+async function start({ wrap = (definition) => definition, host = undefined, ...options } = {}) {
   const seen = { http: 0, runs: 0, entered: Promise.withResolvers(), released: Promise.withResolvers() };
-  seen.dialled = [];
-  observe('net.client.socket', ({ socket }) => seen.dialled.push(socket));
+  const dialled = [];
+  observe('net.client.socket', ({ socket }) => dialled.push(socket));
   const handlers = {
     find: (input) => input,
     fixed: () => 'fixed',
@@ -74,7 +74,10 @@ async function start({ wrap = (definition) => definition, ...options } = {}) {
       CLUSTER_KEY: 'the-key-of-this-test',
     },
   };
-  const service = await startService(wrap(implement(Probe, { handlers, ...options })), common);
+  const service = await startService(wrap(implement(Probe, { handlers, ...options })), {
+    ...common,
+    ...(host && { host }),
+  });
   afterwards(() => service.drain(100));
   const { port, metadata } = service;
   const config = {
@@ -91,7 +94,10 @@ async function start({ wrap = (definition) => definition, ...options } = {}) {
   };
   await expect.poll(async () => (await get('/items/1')).status).toBeLessThan(500);
   if (metadata?.forward) await expect.poll(() => httpRequestsOf(() => get('/items/1'))).toBe(0);
-  return { service, front, seen, get, httpRequestsOf };
+  /** Stops the gateway from reading its link. Its HTTP connections have no `data` listener. */
+  const stall = () =>
+    dialled.find((each) => each.remotePort === port && each.listenerCount('data') > 0).pause();
+  return { service, front, seen, get, httpRequestsOf, stall };
 }
 
 /** Writes a request in one piece, and returns the connection. */
@@ -234,17 +240,30 @@ it('responds with an error when the link breaks before the response', async () =
 });
 
 it('ends a drain only when a stalled gateway has read its responses', async () => {
-  const { service, seen, get } = await start();
+  const { service, seen, get, stall } = await start();
   const held = get('/x/hold');
   await seen.entered.promise;
-  const socket = seen.dialled.find(
-    (each) => each.remotePort === service.port && each.listenerCount('data') > 0,
-  );
-  socket.pause();
+  const socket = stall();
   const drained = service.drain().then(() => 'drained');
   seen.released.resolve('done');
   // Closing a link waits for one second.
   expect(await Promise.race([drained, setTimeout(2_000, 'waiting')])).toBe('waiting');
   socket.resume();
   expect([await (await held).json(), await drained]).toEqual(['done', 'drained']);
+});
+
+it('does not wait out the drain timeout for a stalled gateway whose last response is old', async () => {
+  const real = nodeHost({ faultsAllowed: false });
+  let aheadMs = 0;
+  const { setTimer, wallMs } = real.clock;
+  const clock = {
+    nowMs: () => real.clock.nowMs() + aheadMs,
+    wallMs: wallMs.bind(real.clock),
+    setTimer: setTimer.bind(real.clock),
+  };
+  const { service, stall } = await start({ host: { ...real, clock }, limits: { drainTimeoutMs: 50_000 } });
+  stall();
+  aheadMs = 50_000;
+  const drained = service.drain().then(() => 'drained');
+  expect(await Promise.race([drained, setTimeout(15_000, 'waiting', { ref: false })])).toBe('drained');
 });
