@@ -35,7 +35,7 @@ export async function benchShop(): Promise<void> {
 function compare(engine: Engine, folder: string, releasedRoot: string): Promise<Samples> {
   return withShop({ engine, folder, root: releasedRoot }, (before) =>
     withShop({ engine, folder, root: path.resolve(import.meta.dirname, '../..') }, async (after) => {
-      for (const shop of [before, after]) await shop.order(warmUpOrders);
+      for (const shop of [before, after]) await shop.warmUp(warmUpOrders);
       return inRounds([released, current], rounds, (name) =>
         (name === released ? before : after).order(ordersPerRound),
       );

@@ -67,7 +67,7 @@ async function fill(shop: Shop, engine: Engine, size: number): Promise<void> {
   const id = engine === 'SQLite' ? 'lower(hex(randomblob(16)))' : 'md5(random()::text)';
   const ids = `WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${rowsPerStatement}),
     ids AS MATERIALIZED (SELECT ${id} AS id FROM n)`;
-  await shop.order(placedOrders - ordersPerRound);
+  await shop.warmUp(placedOrders - ordersPerRound);
   for (const [service, inserts] of Object.entries(fills)) {
     await using database = await open(service);
     for (let stored = placedOrders; stored < size; stored += rowsPerStatement) {

@@ -12,6 +12,7 @@ import type { Sample } from '../measure/rounds.ts';
 import { type RunningTopology, withTopology } from '../measure/topology.ts';
 
 export const customers = 32;
+const firstOrders = { count: 500, customers: 4 };
 const services = ['orders', 'payments', 'mail'];
 
 export type Engine = 'SQLite' | 'PostgreSQL';
@@ -24,6 +25,8 @@ export interface ShopSample extends Sample {
 export interface Shop {
   /** Places orders through the gateway, and waits until the mail of the last ones is stored. */
   order(count: number): Promise<ShopSample>;
+  /** Begins with few customers, because transactions on nearly empty tables conflict until some time out. */
+  warmUp(count: number): Promise<void>;
   placeOf(service: string): DatabasePlace;
 }
 
@@ -44,7 +47,18 @@ export async function withShop<Result>(
         postgres === undefined
           ? { file: must(fs.globSync(`${topology.dataFolder}/**/${name}.sqlite`)[0], 'a database file') }
           : { url: `postgres://postgres@${postgres.primary.name}/${name}` };
-      return use({ order: (count) => measure(pool, count, pids), placeOf });
+      const explain = (cause: unknown): never => {
+        throw new Error(`The shop of ${root} failed on ${engine}:\n${topology.holdfast('logs')}`, {
+          cause,
+        });
+      };
+      const order = (count: number, concurrency = customers): Promise<ShopSample> =>
+        measure(pool, count, concurrency, pids).catch(explain);
+      const warmUp = async (count: number): Promise<void> => {
+        await order(firstOrders.count, firstOrders.customers);
+        await order(count - firstOrders.count);
+      };
+      return use({ order, warmUp, placeOf });
     };
     return await withTopology(run, root, project);
   } finally {
@@ -97,7 +111,12 @@ function pidsOf({ pid, holdfast }: RunningTopology, postgres?: PostgresCluster):
   };
 }
 
-async function measure(pool: Pool, count: number, pids: () => [string, number][]): Promise<ShopSample> {
+async function measure(
+  pool: Pool,
+  count: number,
+  concurrency: number,
+  pids: () => [string, number][],
+): Promise<ShopSample> {
   const cpuUsNow = (): Record<string, number> => {
     const sums: Record<string, number> = {};
     for (const [service, pid] of pids()) sums[service] = (sums[service] ?? 0) + cpuUsOf(pid, true);
@@ -109,7 +128,7 @@ async function measure(pool: Pool, count: number, pids: () => [string, number][]
   const customer = async (): Promise<void> => {
     while (left-- > 0) lastEmail = await placeOrder(pool);
   };
-  await Promise.all(Array.from({ length: customers }, customer));
+  await Promise.all(Array.from({ length: concurrency }, customer));
   while ((await send(pool, `/mail/${lastEmail}`)) === '[]') await setTimeout(50);
   const perS = (1_000 * count) / (performance.now() - startMs);
   const spent = Object.entries(cpuUsNow()).map(

@@ -28,7 +28,7 @@ export async function* readStream(
         const timer = setTimeout(cancel, 3 * streamLimits.heartbeatMs);
         const { value } = (await reader?.read().catch(() => undefined)) ?? {};
         clearTimeout(timer);
-        if (value === undefined) throw new HoldfastError('unavailable', 'The stream broke off.');
+        if (value === undefined) throw new HoldfastError('unavailable', 'The stream was interrupted.');
         rest += value;
         // Searching all of a large item again for each chunk would take quadratic time.
         if (!value.includes('\n')) continue;

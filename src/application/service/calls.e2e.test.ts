@@ -129,7 +129,7 @@ it('logs a failed attempt with its error and the skipped instances', () => {
     waitedMs: 7.4,
     result: 'error',
     status: undefined,
-    error: new HoldfastError('unavailable', 'echo-a-1 broke off before its response was whole.'),
+    error: new HoldfastError('unavailable', 'echo-a-1 disconnected before its response was complete.'),
     spanId: '',
   };
   logCalls(attempt, log as unknown as Logger);
@@ -144,7 +144,7 @@ it('logs a failed attempt with its error and the skipped instances', () => {
         passed_over: 'echo-a-2 (tried)',
         result: 'error',
         latency_ms: 7,
-        error: 'echo-a-1 broke off before its response was whole.',
+        error: 'echo-a-1 disconnected before its response was complete.',
       },
     ],
   ]);

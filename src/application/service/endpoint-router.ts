@@ -46,11 +46,8 @@ export class EndpointRouter {
     if (found === undefined) return undefined;
     const { endpoint, names } = found;
     if (endpoint.isInternal || endpoint.needsHttp) return undefined;
-    const params: Record<string, string> = Object.create(null);
-    for (const [index, name] of names.entries()) {
-      if (name.startsWith(':')) params[name.slice(1)] = segments[index] as string;
-    }
     try {
+      const params = paramsOf(names, segments);
       const query = queryOf(queryAt < 0 ? '' : target.slice(queryAt + 1));
       return { endpoint, request: { params, query, headers, body: bodyOf(raw, endpoint), socket } };
     } catch {
@@ -59,8 +56,17 @@ export class EndpointRouter {
   }
 }
 
+/** `names` are the segments of the route's path. Throws for invalid percent-encoding. */
+export function paramsOf(names: readonly string[], segments: readonly string[]): Record<string, string> {
+  const params: Record<string, string> = Object.create(null);
+  for (const [index, name] of names.entries()) {
+    if (name.startsWith(':')) params[name.slice(1)] = decodeURIComponent(segments[index] ?? '');
+  }
+  return params;
+}
+
 /** Throws for invalid percent-encoding, which `parseQuery` would tolerate. */
-function queryOf(search: string): EndpointRequest['query'] {
+export function queryOf(search: string): EndpointRequest['query'] {
   if (search.includes('%')) decodeURIComponent(search);
   return parseQuery(search, '&', '=', { maxKeys: 0 }) as EndpointRequest['query'];
 }

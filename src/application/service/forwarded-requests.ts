@@ -45,7 +45,6 @@ export class ForwardedRequests {
 
 /** An admitted request. It is in flight until its handler has ended and its stream has closed. */
 class AdmittedRequest implements StreamHandlers {
-  headersSent = false;
   readonly #serving: LinkServing;
   readonly #raw: RawRequest;
   readonly #route: string;
@@ -68,6 +67,10 @@ class AdmittedRequest implements StreamHandlers {
     this.#context.endsWith(this);
     requests?.begins(this.#context);
     this.#handled = runInContext(this.#context, () => this.#handle(routed));
+  }
+
+  get headersSent(): boolean {
+    return this.#status !== 0;
   }
 
   data(): void {
@@ -115,7 +118,6 @@ class AdmittedRequest implements StreamHandlers {
   #respond(response: EndpointResponse): void {
     this.#unsent = Buffer.from(responseStart(response.status, this.#raw) + textOf(response));
     this.#status = response.status;
-    this.headersSent = true;
     this.writable();
   }
 }

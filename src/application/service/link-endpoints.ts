@@ -1,5 +1,4 @@
 import type { Socket } from 'node:net';
-import { parse as parseQuery } from 'node:querystring';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import type { Address, Connection, ConnectionHandlers } from '../../foundation/host/index.ts';
 import {
@@ -35,7 +34,7 @@ import {
   type StreamHandlers,
 } from '../../network/link/index.ts';
 import { callerCheck } from './callers.ts';
-import { suspiciousBody } from './endpoint-router.ts';
+import { paramsOf, queryOf, suspiciousBody } from './endpoint-router.ts';
 import type { Endpoint, EndpointHeaders, EndpointRequest } from './endpoints.ts';
 import { defaultErrorBody, toErrorResponse } from './errors.ts';
 import { ForwardedRequests, refuseForwarded } from './forwarded-requests.ts';
@@ -231,13 +230,8 @@ export class LinkEndpoints {
       if (target === template && !template.includes(':'))
         return { params: empty, query: empty, headers, body, socket };
       const [path = '', search = ''] = target.split('?', 2);
-      const segments = path.split('/');
-      const params: Record<string, string> = {};
-      for (const [index, name] of template.split('/').entries()) {
-        if (name.startsWith(':')) params[name.slice(1)] = decodeURIComponent(segments[index] ?? '');
-      }
-      const query = parseQuery(search, '&', '=', { maxKeys: 0 }) as EndpointRequest['query'];
-      return { params, query, headers, body, socket };
+      const params = paramsOf(template.split('/'), path.split('/'));
+      return { params, query: queryOf(search), headers, body, socket };
     } catch {
       return undefined;
     }

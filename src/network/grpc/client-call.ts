@@ -170,7 +170,7 @@ export class StreamedCall implements ClientCall {
       const text = `${where} cannot be reached (${describeError(unsent)}).`;
       return new HoldfastError('unavailable', text, { cause: unsent, mayHaveExecuted: false });
     }
-    const text = `${where} broke off before its response was whole.`;
+    const text = `${where} disconnected before its response was complete.`;
     return new HoldfastError('unavailable', text, { cause: this.#cause });
   }
 

@@ -63,7 +63,7 @@ async function* messagesOf<I extends DescMessage>(call: ServerCall, desc: I): As
 }
 
 function brokenOff(cause: unknown): HoldfastError {
-  return new HoldfastError('cancelled', 'The caller broke off its stream before its end.', { cause });
+  return new HoldfastError('cancelled', 'The caller aborted its stream.', { cause });
 }
 
 function parse(desc: DescMessage, bytes: Uint8Array): object {

@@ -101,13 +101,14 @@ export class Conversation {
     payload: Buffer,
     isClient: boolean,
   ): Message | undefined {
+    const isResponse = !isClient && (type === frames.streamData || type === frames.streamEnd);
+    if (isResponse ? !this.#forwarded.delete(id) : type !== frames.streamOpen) return undefined;
     const text = payload.toString('utf8', 0, limits.bodyLengthMax);
-    if (type === frames.streamOpen && /^[A-Z]+ \/\S* HTTP/.test(text)) {
+    if (!isResponse) {
+      if (!/^[A-Z]+ \/\S* HTTP/.test(text)) return undefined;
       this.#forwarded.add(id);
       return this.#http(text, true, id);
     }
-    const isResponse = !isClient && (type === frames.streamData || type === frames.streamEnd);
-    if (!isResponse || !this.#forwarded.delete(id)) return undefined;
     if (text !== '') return this.#http(text, false, id);
     // The payload of a large frame follows in a write of its own.
     return this.#message(

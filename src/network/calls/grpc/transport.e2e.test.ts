@@ -299,7 +299,7 @@ describe('typed gRPC clients', () => {
       'no status',
       (stream) => stream.respond({ ':status': 200 }, { endStream: true }),
       'unavailable',
-      'broke off',
+      'disconnected',
     ],
     [
       'no message',
@@ -317,7 +317,7 @@ describe('typed gRPC clients', () => {
       'a reset',
       (stream) => stream.close(http2.constants.NGHTTP2_INTERNAL_ERROR),
       'unavailable',
-      'broke off',
+      'disconnected',
     ],
     [
       'refused',
@@ -366,7 +366,7 @@ describe('typed gRPC clients', () => {
     cleanups.push(() => server.close());
     const error = await failure(callsTo((server.address() as AddressInfo).port).client.say({ text: 'x' }));
     expect(error.code).toBe('unavailable');
-    expect(error.message).toMatch(/cannot be reached|broke off/);
+    expect(error.message).toMatch(/cannot be reached|disconnected/);
   });
 });
 

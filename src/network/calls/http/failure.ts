@@ -40,5 +40,7 @@ export function transportFailure(cause: Error, instance: Instance, sent: boolean
     const text = `${where} began its response and then fell silent.`;
     return new HoldfastError('deadline_exceeded', text, { cause });
   }
-  return new HoldfastError('unavailable', `${where} broke off before its response was whole.`, { cause });
+  return new HoldfastError('unavailable', `${where} disconnected before its response was complete.`, {
+    cause,
+  });
 }

@@ -16,5 +16,7 @@ export function attemptFailure(cause: Error, instance: Instance, hasLeft: boolea
     const text = `${where} cannot be reached (${describeError(cause)}).`;
     return new HoldfastError('unavailable', text, { cause, mayHaveExecuted: false });
   }
-  return new HoldfastError('unavailable', `${where} broke off before its response was whole.`, { cause });
+  return new HoldfastError('unavailable', `${where} disconnected before its response was complete.`, {
+    cause,
+  });
 }
