@@ -62,6 +62,7 @@ const serve = (api, options = {}) =>
         if (id === 5) throw new HoldfastError('resource_exhausted', 'Later.');
         if (id === 6) response.status(202);
         if (id === 7) response.header('x-id', 'a\r\nb');
+        if (id === 15) response.header('Trailer', 'x-id');
         if (id === 8) response.status(201);
         response.cookie('inner', 'a b');
         return thing;
@@ -111,7 +112,7 @@ describe.each([
     [13, { reason: 'gone', data: undefined }],
     [5, { code: 'resource_exhausted', message: 'Later.' }],
     ['x', { fields: [{ field: 'id' }] }],
-    ...[6, 7, 12, 14].map((id) => [id, { code: 'internal' }]),
+    ...[6, 7, 12, 14, 15].map((id) => [id, { code: 'internal' }]),
   ])('a typed call gets the error for the id %s', async (id, error) => {
     await expect(app.client(api).put({ id }, options)).rejects.toMatchObject(error);
   });

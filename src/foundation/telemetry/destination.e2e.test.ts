@@ -97,6 +97,22 @@ describe('standard output', () => {
     expect(code).toBe(3);
   });
 
+  it('gives all lines of an exit listener one deadline, so that a slow reader cannot delay the exit', async () => {
+    const child = start(`
+      process.stdout.write('');
+      process.on('exit', () => {
+        for (let n = 0; n < 4_000; n++) log.info({ n, msg: 'x'.repeat(1000) });
+      });
+    `);
+    let text = '';
+    for await (const chunk of child.stdout) {
+      text += chunk;
+      await new Promise((resolve) => setTimeout(resolve, 100));
+    }
+    expect(text).toMatch(/n=0\b/);
+    expect(text.includes('n=3999')).toBe(false);
+  });
+
   it('stdout does not keep the process from running and exiting once its reader is gone', async () => {
     const child = start(`
       process.stdin.resume?.();
