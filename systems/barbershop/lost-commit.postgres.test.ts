@@ -33,7 +33,7 @@ describe.each([
 ])('%s, when the response to COMMIT is lost because %s,', (name, _, meanwhile) => {
   it('is signed up, and a message with an id is delivered once and without an error', async () => {
     const [, user] = await Promise.all([
-      proxy.loseNextCommit('response', meanwhile),
+      proxy.loseNextCommit('response', meanwhile, name),
       chat.authen.join(name),
     ]);
     const { identifier } = await chat.startChat(user, ben);
@@ -42,7 +42,7 @@ describe.each([
       chat.connect(1, identifier, ben.headers),
     ];
     await Promise.all([sender, receiver].map((each) => each.hears('has joined')));
-    const lost = proxy.loseNextCommit('response', meanwhile);
+    const lost = proxy.loseNextCommit('response', meanwhile, 'first');
     sender.say('first', 'a');
     await lost;
     await Promise.all([sender, receiver].map((each) => each.hears('first', 15_000)));
@@ -57,7 +57,7 @@ it('a message without an id is reported as unconfirmed, and delivered if it was 
   const user = await chat.authen.join('dora');
   const sender = chat.connect(0, (await chat.startChat(user, ben)).identifier, user.headers);
   await sender.hears('has joined');
-  const lost = proxy.loseNextCommit('response', restart);
+  const lost = proxy.loseNextCommit('response', restart, 'once');
   sender.say('once');
   await lost;
   await sender.hears('once', 15_000);

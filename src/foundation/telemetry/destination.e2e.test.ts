@@ -97,7 +97,7 @@ describe('standard output', () => {
     expect(code).toBe(3);
   });
 
-  it('gives all lines of an exit listener one deadline, so that a slow reader cannot delay the exit', async () => {
+  it('gives all lines of an exit listener one deadline, so a slow reader cannot delay the exit', async () => {
     const child = start(`
       process.stdout.write('');
       process.on('exit', () => {

@@ -1,12 +1,21 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 
+interface Loss {
+  readonly what: 'request' | 'response';
+  readonly containing: string;
+  readonly onLost: () => unknown;
+}
+
+/** The ReadyForQuery message with which the server ends a transaction. */
+const transactionEnded = 'Z\0\0\0\x05I';
+
 /** A TCP proxy in front of one PostgreSQL server, which loses what a network can lose. */
 export class FaultyProxy {
   readonly #target: URL;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
-  #loss: { readonly what: 'request' | 'response'; readonly onLost: () => unknown } | undefined;
+  #loss: Loss | undefined;
   #isFrozen = false;
 
   static async start(url: string): Promise<FaultyProxy> {
@@ -31,11 +40,13 @@ export class FaultyProxy {
 
   /**
    * Drops the next COMMIT or its response, runs `meanwhile`, and then closes that connection. Resolves when
-   * all of that has happened.
+   * all of that has happened. `containing` selects the transaction by a text among its parameters, which
+   * matters where background work commits too.
    */
-  loseNextCommit(what: 'request' | 'response', meanwhile: () => unknown = () => {}): Promise<void> {
+  loseNextCommit(what: Loss['what'], meanwhile: () => unknown = () => {}, containing = ''): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#loss = { what, onLost: () => Promise.resolve(meanwhile()).then(() => resolve(), reject) };
+      const onLost = () => Promise.resolve(meanwhile()).then(() => resolve(), reject);
+      this.#loss = { what, containing, onLost };
     });
   }
 
@@ -61,10 +72,13 @@ export class FaultyProxy {
       socket.on('error', () => {}).on('close', () => this.#sockets.delete(socket));
     }
     let onResponse: (() => void) | undefined;
+    let isSelected = false;
     client.on('close', () => this.#isFrozen || server.destroy());
     server.on('close', () => this.#isFrozen || onResponse !== undefined || client.end());
     client.on('data', (data: Buffer) => {
-      const loss = data.includes('COMMIT\0') ? this.#loss : undefined;
+      if (data.includes('BEGIN ')) isSelected = false;
+      isSelected ||= this.#loss !== undefined && data.includes(this.#loss.containing);
+      const loss = isSelected && data.includes('COMMIT\0') ? this.#loss : undefined;
       if (loss !== undefined) {
         this.#loss = undefined;
         onResponse = async () => {
@@ -76,9 +90,9 @@ export class FaultyProxy {
       if (loss?.what === 'request') onResponse?.();
       else if (!this.#isFrozen) server.write(data);
     });
-    server.on('data', (data) => {
-      if (onResponse !== undefined) onResponse();
-      else if (!this.#isFrozen) client.write(data);
+    server.on('data', (data: Buffer) => {
+      if (onResponse === undefined && !this.#isFrozen) client.write(data);
+      else if (data.includes(transactionEnded)) onResponse?.();
     });
   }
 }
