@@ -76,7 +76,6 @@ export class FaultyProxy {
     client.on('close', () => this.#isFrozen || server.destroy());
     server.on('close', () => this.#isFrozen || onResponse !== undefined || client.end());
     client.on('data', (data: Buffer) => {
-      if (data.includes('BEGIN ')) isSelected = false;
       isSelected ||= this.#loss !== undefined && data.includes(this.#loss.containing);
       const loss = isSelected && data.includes('COMMIT\0') ? this.#loss : undefined;
       if (loss !== undefined) {
@@ -92,7 +91,9 @@ export class FaultyProxy {
     });
     server.on('data', (data: Buffer) => {
       if (onResponse === undefined && !this.#isFrozen) client.write(data);
-      else if (data.includes(transactionEnded)) onResponse?.();
+      if (!data.includes(transactionEnded)) return;
+      isSelected = false;
+      onResponse?.();
     });
   }
 }
