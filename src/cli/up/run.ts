@@ -209,7 +209,8 @@ export class Run {
       },
     };
     try {
-      const { server, port } = await startControlServer(this.#controlKey, controlled);
+      const assignedPorts = this.#development.specs.map(({ port }) => port);
+      const { server, port } = await startControlServer(this.#controlKey, controlled, assignedPorts);
       this.#controlPort = port;
       const withdraw = this.#publish({ ...this.#record, port });
       return () => {

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
+import { ignore } from '../../../foundation/std/index.ts';
 import { failure } from '../../invocation.ts';
 import { limits } from '../../limits.ts';
 import { safeLine } from '../../terminal/safe-line.ts';
@@ -34,6 +35,21 @@ export async function assignPorts<Wanted extends WantedPort>(
     }
     await setTimeout(limits.portPollMs);
   }
+}
+
+/** Listens on a free port and returns it. Skips assigned ports, which are free until a process starts. */
+export async function listenOnFreePort(
+  server: Server,
+  host: string,
+  assigned: readonly number[],
+): Promise<number> {
+  await once(server.listen(0, host), 'listening');
+  const { port } = server.address() as AddressInfo;
+  if (!assigned.includes(port)) return port;
+  server.close();
+  // The placeholder keeps the port from being offered again. If it cannot listen, the port is taken anyway.
+  const placeholder = createServer().on('error', ignore).listen(port, host);
+  return listenOnFreePort(server, host, assigned).finally(() => placeholder.close());
 }
 
 interface Attempt<Wanted> {
