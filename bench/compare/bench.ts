@@ -7,7 +7,7 @@ import { inRounds, median, rows, type Sample } from '../measure/rounds.ts';
 import { Stack, stacks } from './stack.ts';
 import { roles } from './work.ts';
 
-const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
+const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 9);
 const load = { connections: concurrency, seconds: 3 };
 
 interface ChainSample extends Sample {
