@@ -113,8 +113,9 @@ it.runIf(fs.existsSync('/dev/shm'))(
 
 it('names the services whose DATABASE_FILE in .env is outside the backup', async () => {
   const folder = project();
-  store(folder, 'data/source/note', 'old');
   folder.write('.env', 'DATABASE_FILE=app.sqlite');
+  expect((await folder.run('backup', 'a.tgz')).err).toMatch(/no data .* databases of source, copy/);
+  store(folder, 'data/source/note', 'old');
   expect((await folder.run('backup', 'a.tgz')).err).toContain('It lacks the databases of source, copy,');
   folder.write('.env', 'DATABASE_FILE=.holdfast/data/app.sqlite');
   expect((await folder.run('backup', 'b.tgz')).err).toBe('');

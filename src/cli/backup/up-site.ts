@@ -78,7 +78,12 @@ export class UpSite implements Site {
     refuseHalfRestored(this.#folder);
     const stores = upStores.filter((store) => this.#namesIn(store).length > 0);
     if (stores.length === 0) {
-      throw new HoldfastError('failed_precondition', `There is no data in ${this.#folder} to back up.`);
+      const names = this.elsewhere.join(', ');
+      const why = names && ` The databases of ${names} are kept elsewhere.`;
+      throw new HoldfastError(
+        'failed_precondition',
+        `There is no data in ${this.#folder} to back up.${why}`,
+      );
     }
     const client = await this.#findOrClaim();
     // A gateway has a folder only if it coordinates transactions, whose log is there.
