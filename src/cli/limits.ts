@@ -47,6 +47,13 @@ export const limits = {
   /** The maximum size of the manifest, and of the checksums, in a backup. */
   manifestBytesMax: 1 << 20,
   portPollMs: 50,
+  /**
+   * Free ports are chosen below the ephemeral range. The system could give one of those to any other socket
+   * while its instance starts or restarts.
+   */
+  freePortMin: 20_000,
+  freePortMax: 29_999,
+  freePortTriesMax: 100,
   /** How long the last output of a dead process is waited for before its end is reported. */
   lastOutputWaitMs: 50,
   /** Timeout for deregistering an instance that has exited. */

@@ -209,8 +209,7 @@ export class Run {
       },
     };
     try {
-      const assignedPorts = this.#development.specs.map(({ port }) => port);
-      const { server, port } = await startControlServer(this.#controlKey, controlled, assignedPorts);
+      const { server, port } = await startControlServer(this.#controlKey, controlled);
       this.#controlPort = port;
       const withdraw = this.#publish({ ...this.#record, port });
       return () => {

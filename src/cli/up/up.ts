@@ -57,13 +57,13 @@ export async function up(options: UpOptions): Promise<number> {
     const engines = options.engines
       ? await planEngines(topology.processes, dataFolder, environment.PATH ?? '')
       : undefined;
-    await assignPorts(loopback, engines?.ports ?? [], undefined, waitMs);
-    const placed = await assignPorts(loopback, topology.processes, config, waitMs);
+    const reserved = await assignPorts(loopback, engines?.ports ?? [], { waitMs });
+    const placed = await assignPorts(loopback, topology.processes, { config, waitMs, reserved });
     const filled = fillPlaceholders(placed, { host: loopback, dataFolder }, engines?.urlOf);
     const specs = [...(engines?.specs ?? []), ...filled];
     for (const [host, there] of Map.groupBy(specs, (spec) => hostOf(spec, topology.network))) {
       if (host === loopback) continue;
-      await assignPorts(host, there, config).catch((error: Error) => {
+      await assignPorts(host, there, { config }).catch((error: Error) => {
         throw failure(`On ${host}: ${error.message.replaceAll('\n', ' ')}`);
       });
     }

@@ -13,19 +13,18 @@ const list = {
 };
 const fleet = new Fleet([], {} as never);
 const injector = new Injector('key');
-const controlled = {
-  list: () => list,
-  act: async () => ({ results: [] }),
-  down: async () => ({ stopped: 0, tookMs: 0 }),
-  drills: new Drills({ fleet, injector, refusal: undefined, say: () => {} }),
-  systems: () => ({ systems: [], refusal: null }),
-  startDrill: async () => ({}),
-};
 let started: Awaited<ReturnType<typeof startControlServer>>;
 let sockets: Socket[];
 beforeEach(async () => {
   sockets = [];
-  started = await startControlServer('key', controlled);
+  started = await startControlServer('key', {
+    list: () => list,
+    act: async () => ({ results: [] }),
+    down: async () => ({ stopped: 0, tookMs: 0 }),
+    drills: new Drills({ fleet, injector, refusal: undefined, say: () => {} }),
+    systems: () => ({ systems: [], refusal: null }),
+    startDrill: async () => ({}),
+  });
 });
 afterEach(() => {
   for (const socket of sockets) socket.destroy();
@@ -47,17 +46,6 @@ const ask = (): Promise<Response> =>
   });
 
 describe('the control server', () => {
-  it('does not take a port that is assigned to a process that has not started yet', async () => {
-    const isAssigned = (port) => port % 8 > 1;
-    const assigned = [...Array(65_536).keys()].filter(isAssigned);
-    for (let count = 0; count < 20; count++) {
-      started.server.close();
-      started = await startControlServer('key', controlled, assigned);
-      expect(started.port).not.toSatisfy(isAssigned);
-      expect((await ask()).status).toBe(200);
-    }
-  });
-
   it('serves an authenticated request despite a flood of unauthenticated connections', async () => {
     for (let count = 0; count < limits.controlUnauthenticatedMax; count++) await openIdleConnection();
     for (let count = 0; count < 3; count++) expect(await (await ask()).json()).toEqual(list);

@@ -1,6 +1,7 @@
 import { timingSafeEqual } from 'node:crypto';
+import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { HoldfastError, jsonOrUndefined, keyHeader } from '../../../foundation/std/index.ts';
 import {
   type ActRequest,
@@ -16,7 +17,6 @@ import {
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import type { Drills } from './drills.ts';
-import { listenOnFreePort } from './ports.ts';
 
 /** The operations that a running `up` offers to other commands. */
 export interface Controlled {
@@ -31,11 +31,10 @@ export interface Controlled {
   startDrill(request: DrillRequest): Promise<object>;
 }
 
-/** Listens on a loopback port that is not assigned to a process. Every request needs the cluster key. */
+/** Listens on a free port of loopback. Every request needs the cluster key. */
 export async function startControlServer(
   key: string,
   controlled: Controlled,
-  assignedPorts: readonly number[] = [],
 ): Promise<{ server: Server; port: number }> {
   /** Unauthenticated connections, oldest first. They can never lock out a client that has the key. */
   const unauthenticated = new Set<Socket>();
@@ -60,10 +59,10 @@ export async function startControlServer(
   server.maxConnections = limits.controlConnectionsMax;
   server.headersTimeout = limits.controlTimeoutMs;
   server.requestTimeout = limits.controlTimeoutMs;
-  const port = await listenOnFreePort(server, '127.0.0.1', assignedPorts);
+  await once(server.listen(0, '127.0.0.1'), 'listening');
   // A failed accept must not end `up`.
   server.on('error', () => {});
-  return { server, port };
+  return { server, port: (server.address() as AddressInfo).port };
 }
 
 /** Returns the response body, or nothing for a streamed or empty response. */

@@ -1,7 +1,7 @@
+import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { type AddressInfo, createServer, type Server } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
-import { ignore } from '../../../foundation/std/index.ts';
 import { failure } from '../../invocation.ts';
 import { limits } from '../../limits.ts';
 import { safeLine } from '../../terminal/safe-line.ts';
@@ -14,42 +14,35 @@ export interface WantedPort {
   readonly port: number;
 }
 
+interface AssignOptions {
+  /** The config file, for error messages. */
+  readonly config?: string | undefined;
+  /** How long to wait for ports in use, whose owners are about to exit. */
+  readonly waitMs?: number;
+  /** Ports that were assigned earlier, and that are free only because their processes have not started. */
+  readonly reserved?: readonly WantedPort[];
+}
+
 /**
- * Checks that every port is free by listening on it, and replaces port 0 with a free one. Ports in use are
- * awaited for `waitMs`, since their owners are about to exit. Throws with a line for each unavailable port.
+ * Checks that every port is free by listening on it, and replaces port 0 with a free one. Throws with a line
+ * for each unavailable port.
  */
 export async function assignPorts<Wanted extends WantedPort>(
   host: string,
   wanted: readonly Wanted[],
-  config?: string,
-  waitMs = 0,
+  { config, waitMs = 0, reserved = [] }: AssignOptions = {},
 ): Promise<Wanted[]> {
   const endMs = performance.now() + waitMs;
   for (;;) {
-    const tried = await tryAll(host, wanted);
+    const tried = await tryAll(host, wanted, reserved);
     const failed = tried.filter(({ code }) => code !== undefined);
     if (failed.length === 0) return tried.map(({ spec, port }) => ({ ...spec, port }));
     if (failed.some(({ code }) => code !== 'EADDRINUSE') || performance.now() >= endMs) {
-      const lines = await Promise.all(failed.map(({ spec, code }) => describe(spec, code, config)));
+      const lines = await Promise.all(failed.map((attempt) => describe(attempt, config)));
       throw failure(lines.join('\n'));
     }
     await setTimeout(limits.portPollMs);
   }
-}
-
-/** Listens on a free port and returns it. Skips assigned ports, which are free until a process starts. */
-export async function listenOnFreePort(
-  server: Server,
-  host: string,
-  assigned: readonly number[],
-): Promise<number> {
-  await once(server.listen(0, host), 'listening');
-  const { port } = server.address() as AddressInfo;
-  if (!assigned.includes(port)) return port;
-  server.close();
-  // The placeholder keeps the port from being offered again. If it cannot listen, the port is taken anyway.
-  const placeholder = createServer().on('error', ignore).listen(port, host);
-  return listenOnFreePort(server, host, assigned).finally(() => placeholder.close());
 }
 
 interface Attempt<Wanted> {
@@ -57,32 +50,44 @@ interface Attempt<Wanted> {
   /** The port that was listened on. */
   port: number;
   /** The error code, if listening failed. */
-  code?: string;
+  code?: string | undefined;
 }
 
 /** Holds every port until the last is tried, so that no process gets a free port that another needs. */
 async function tryAll<Wanted extends WantedPort>(
   host: string,
   wanted: readonly Wanted[],
+  reserved: readonly WantedPort[],
 ): Promise<Attempt<Wanted>[]> {
   const attempts = wanted.map((spec): Attempt<Wanted> => ({ spec, port: spec.port }));
   const servers: Server[] = [];
   // Fixed ports are tried first, so that they are not handed out as free ones.
   for (const attempt of attempts.toSorted((one, other) => other.port - one.port)) {
-    const server = createServer().listen({ host, port: attempt.port, exclusive: true });
-    try {
-      await once(server, 'listening');
+    for (const port of attempt.port === 0 ? candidates(reserved) : [attempt.port]) {
+      const server = createServer().listen({ host, port, exclusive: true });
+      attempt.port = port;
+      attempt.code = await once(server, 'listening').then(
+        () => undefined,
+        (error: NodeJS.ErrnoException) => error.code ?? error.message,
+      );
+      if (attempt.code !== undefined) continue;
       servers.push(server);
-      attempt.port = (server.address() as AddressInfo).port;
-    } catch (error) {
-      attempt.code = (error as NodeJS.ErrnoException).code ?? (error as Error).message;
+      break;
     }
   }
   await Promise.all(servers.map((server) => once(server.close(), 'close')));
   return attempts;
 }
 
-async function describe({ service, port }: WantedPort, code?: string, config?: string): Promise<string> {
+function* candidates(reserved: readonly WantedPort[]): Generator<number> {
+  for (let tries = 0; tries < limits.freePortTriesMax; tries++) {
+    const port = randomInt(limits.freePortMin, limits.freePortMax + 1);
+    if (reserved.every((other) => other.port !== port)) yield port;
+  }
+}
+
+async function describe({ spec, port, code }: Attempt<WantedPort>, config?: string): Promise<string> {
+  const { service } = spec;
   // The ports of the engines are in their data, not in a config.
   const way = config ? `give ${service} another port in ${config}` : `choose another --data for ${service}`;
   if (code === 'EACCES') return `Port ${port} needs privileges that this user lacks: ${way}.`;

@@ -33,7 +33,7 @@ export class Inspection {
       const text = `--inspect takes a service that is not a command (${names}), not "${name}".`;
       throw new HoldfastError('invalid_argument', text);
     }
-    const free = (port: number) => assignPorts(loopback, [{ ...target, port }]);
+    const free = (port: number) => assignPorts(loopback, [{ ...target, port }], { reserved: specs });
     const [debug] = await free(limits.inspectPort).catch(() => free(0));
     const kept = specs.filter((spec) => spec === target || spec.service !== name);
     return new Inspection(target, kept, `${loopback}:${debug?.port}`, join(dataFolder, 'inspect-clock'));
