@@ -32,6 +32,18 @@ describe('a lost connection', () => {
     },
   );
 
+  it('a write is stored once when its backend dies during COMMIT and the error is lost', async () => {
+    const { proxy, db } = await behindProxy();
+    await sql`CREATE SEQUENCE runs`.execute(db);
+    await sql`CREATE FUNCTION die_once() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+      IF nextval('runs') = 1 THEN PERFORM pg_terminate_backend(pg_backend_pid()), pg_sleep(1); END IF;
+      RETURN NULL; END $$`.execute(db);
+    await sql`CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT ON notes INITIALLY DEFERRED
+      FOR EACH ROW EXECUTE FUNCTION die_once()`.execute(db);
+    await Promise.all([proxy.loseNextCommit('response'), add(db, 'a')]);
+    expect(await textsIn(db)).toEqual(['a']);
+  });
+
   it('a read is repeated when its connection is lost', async () => {
     const { proxy, db } = await behindProxy();
     await sql`CREATE SEQUENCE runs`.execute(db);

@@ -40,8 +40,8 @@ export class FaultyProxy {
 
   /**
    * Drops the next COMMIT or its response, runs `meanwhile`, and then closes that connection. Resolves when
-   * all of that has happened. `containing` selects the transaction by a text among its parameters, which
-   * matters where background work commits too.
+   * all of that has happened. `containing` selects the transaction by a text in its SQL or parameters,
+   * which matters where background work commits too.
    */
   loseNextCommit(what: Loss['what'], meanwhile: () => unknown = () => {}, containing = ''): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -74,7 +74,10 @@ export class FaultyProxy {
     let onResponse: (() => void) | undefined;
     let isSelected = false;
     client.on('close', () => this.#isFrozen || server.destroy());
-    server.on('close', () => this.#isFrozen || onResponse !== undefined || client.end());
+    server.on('close', () => {
+      if (onResponse !== undefined) onResponse();
+      else if (!this.#isFrozen) client.end();
+    });
     client.on('data', (data: Buffer) => {
       isSelected ||= this.#loss !== undefined && data.includes(this.#loss.containing);
       const loss = isSelected && data.includes('COMMIT\0') ? this.#loss : undefined;
