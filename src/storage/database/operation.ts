@@ -18,8 +18,11 @@ const operations = new Map<string, Operation>(
   ),
 );
 
+/** A nested comment does not match, because PostgreSQL and SQLite disagree on where it ends. */
+const firstKeyword = /^(?:[\s(]|--.*\r?\n|\/\*(?:(?!\/\*|\*\/)[\s\S])*\*\/)*([a-z]+)/i;
+
 export function operationOf(sql: string): Operation {
-  const keyword = /^(?:[\s(]|--.*\n|\/\*[^*]*\*\/)*([a-z]+)/i.exec(sql)?.[1]?.toUpperCase() ?? '';
+  const keyword = firstKeyword.exec(sql)?.[1]?.toUpperCase() ?? '';
   if (keyword === 'WITH' && /\b(?<!")(insert|update|delete|merge)\s/i.test(sql)) {
     return { name: keyword, kind: 'write' };
   }

@@ -49,6 +49,20 @@ it('a database lists its slowest statements', async () => {
   );
 });
 
+it.each([
+  [1, true],
+  [60_000, false],
+])('with slowQueryMs %d, CREATE TABLE AS is logged and listed: %s', async (slowQueryMs, isShown) => {
+  const logged = [];
+  const log = { info() {}, warn: (_, fields) => logged.push(fields?.statement) };
+  const db = await openNotes({ file: ':memory:' }, { log, slowQueryMs });
+  const scan = 'WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < 100000) SELECT max(i) FROM n';
+  const text = `CREATE TABLE report AS ${scan}`;
+  await sql.raw(text).execute(db);
+  expect(logged.includes(text)).toBe(isShown);
+  expect(db.slowestStatements().some(({ statement }) => statement === text)).toBe(isShown);
+});
+
 it.each([0, 1.5, Number.NaN])('refuses slowQueryMs %d', async (slowQueryMs) => {
   await expect(openNotes({ file: ':memory:' }, { host, slowQueryMs })).rejects.toThrow(
     /slowQueryMs must be/,

@@ -45,12 +45,16 @@ export class StatementTimer {
     this.#slowMs = slowQueryMs;
   }
 
+  isSlow(durationMs: number): boolean {
+    return durationMs >= this.#slowMs;
+  }
+
   record(sql: string, durationMs: number, nowMs: number): void {
     const entry = this.#byText.get(sql) ?? this.#entryOf(sql);
     entry.count += 1;
     entry.totalMs += durationMs;
     if (durationMs > entry.maxMs) entry.maxMs = durationMs;
-    if (durationMs < this.#slowMs) return;
+    if (!this.isSlow(durationMs)) return;
     entry.slowCount += 1;
     if (nowMs < entry.quietUntilMs) return;
     const { statement, slowCount: count } = entry;

@@ -95,7 +95,9 @@ export class DatabaseTelemetry {
       const endedAtMs = this.#clock.nowMs();
       const durationMs = endedAtMs - startMs;
       this.#durations?.of(system, name, errorType).record(durationMs / 1_000);
-      if (kind !== 'other') this.statements.record(sql, durationMs, endedAtMs);
+      // Quick migrations and savepoints would crowd the application's queries out of the list.
+      if (kind !== 'other' || this.statements.isSlow(durationMs))
+        this.statements.record(sql, durationMs, endedAtMs);
       const attributes = (): Attributes => ({
         'db.system.name': system,
         'db.operation.name': name,

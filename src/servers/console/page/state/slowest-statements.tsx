@@ -19,7 +19,7 @@ function Statements({ service }: { readonly service: string }) {
   const { data = [], trouble } = usePolled<StatementList>(`/api/statements/${encodeURIComponent(service)}`);
   if (trouble !== undefined) return <p>{trouble}</p>;
   return (
-    <Table columns={['Statement', 'Executions', 'Mean', 'Longest', 'Total']}>
+    <Table data-numeric columns={['Statement', 'Executions', 'Mean', 'Longest', 'Total']}>
       {data.map(({ statement, ...times }) => (
         <tr key={statement}>
           <th scope="row">{statement}</th>

@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest';
+import { operationOf } from './operation.ts';
+
+it.each([
+  ['/** report */ select 1', 'read'],
+  ['/*\n * a / b\n **/ /**/ (select 1)', 'read'],
+  ['-- report\r\nselect 1', 'read'],
+  ['/* not select * */ delete from t /* all */', 'write'],
+  ['/* /* nested */ select */ delete from t', 'other'],
+  ['/* select', 'other'],
+])('classifies the commented statement %j as %s', (sql, kind) => {
+  expect(operationOf(sql).kind).toBe(kind);
+});
