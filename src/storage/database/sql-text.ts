@@ -42,6 +42,12 @@ export function shapeOf(sql: string): string {
     .trim();
 }
 
+/** Cuts a statement at a nested comment, after which PostgreSQL and SQLite disagree on what is a string. */
+export function cutAtNestedComment(sql: string): string {
+  const nested = sql.matchAll(quoted).find(([text]) => text.startsWith('/*') && text.includes('/*', 2));
+  return nested === undefined ? sql : `${sql.slice(0, nested.index)}[cut at a nested comment]`;
+}
+
 /** Splits a statement into words, symbols and quoted parts. Layout and comments do not affect the result. */
 export function tokensOf(sql: string): readonly string[] {
   const tokens = (sql.replaceAll('\r\n', '\n').match(token) ?? []).filter((text) => !isComment(text));

@@ -23,6 +23,17 @@ it('logs a slow statement without its values, and then once a minute with the co
   expect(timer.slowest()).toEqual([{ statement, count: 4, totalMs: 699, maxMs: 300 }]);
 });
 
+it.each([
+  ['DO $a$ $b$ secret $b$ $a$', 'DO ?'],
+  ["ALTER ROLE a PASSWORD E'a\\'secret'", 'ALTER ROLE a PASSWORD ?'],
+  ["CALL p('/* /* secret */') /* it's */", 'CALL p(?)'],
+  ["CALL p(/* a /* b */ it's */ 'secret')", 'CALL p([cut at a nested comment]'],
+])('shows no string literal of %s', (text, statement) => {
+  const timer = new StatementTimer({});
+  timer.record(text, 1, 0);
+  expect(timer.slowest()).toMatchObject([{ statement }]);
+});
+
 it('counts inserts of any number of rows as one statement', () => {
   const timer = new StatementTimer({});
   for (const rows of ['($1, $2)', '($1, $2), ($3, $4)']) timer.record(`INSERT INTO t VALUES ${rows}`, 1, 0);
