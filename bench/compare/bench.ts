@@ -46,7 +46,7 @@ export async function benchCompare(): Promise<void> {
       title: 'Targets',
       lines: [
         target('a call at least 1.2 times Moleculer', ratio >= 1.2, ratio.toFixed(2)),
-        target('a gateway and two services at least 1.2 times NestJS', ofNest >= 1.2, ofNest.toFixed(2)),
+        target('a gateway and two services at least 1.2 times NestJS', ofNest >= 1.2, ofNest.toFixed(3)),
         target('and a p99 no higher', p99Ratio <= 1, `${p99Ratio.toFixed(2)} times`),
       ],
     },
