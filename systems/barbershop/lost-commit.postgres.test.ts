@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { FaultyProxy, PostgresCluster } from 'holdfast/database/testing/postgres';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { SignedIn } from './authen/testing/instances.ts';
@@ -67,3 +68,19 @@ it('a message without an id is reported as unconfirmed, and delivered if it was 
   });
   expect(sender.messages).toHaveLength(1);
 });
+
+it.each(['count', 'refund'])(
+  'a sign-in succeeds when the %s of its attempt is unconfirmed',
+  async (step) => {
+    await chat.authen.join(step);
+    const subject = createHash('sha256').update(`["account","${step}"]`).digest('base64url');
+    const lose = (meanwhile) => proxy.loseNextCommit('response', meanwhile, subject);
+    // The refund is the second commit. Without a restart, the outcome of the first can be looked up.
+    const lost = step === 'count' ? lose(restart) : lose(() => {}).then(() => lose(restart));
+    await Promise.all([lost, chat.authen.signIn(step)]);
+    const rows = await cluster.primary.ask(
+      `SELECT count FROM sign_in_attempts WHERE subject = '${subject}'`,
+    );
+    expect(rows).toEqual([{ count: step === 'count' ? 1 : 0 }]);
+  },
+);

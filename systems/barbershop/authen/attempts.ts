@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { type Database, HoldfastError, sql } from 'holdfast';
+import { type Database, HoldfastError, isOutcomeUnknown, sql } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import { usernameKey } from './core/fields.ts';
 import { limits } from './limits.ts';
@@ -15,6 +15,7 @@ interface Subject {
 /**
  * Counts failed sign-ins across all instances. An attempt is counted before its password is checked, so that
  * concurrent attempts cannot bypass the limit, and refunded unless it fails. Unknown accounts count too.
+ * If a failover leaves a write unconfirmed, the count errs high: counting is repeated, and a refund is not.
  */
 export class Attempts {
   readonly #database: Database<Tables>;
@@ -36,18 +37,23 @@ export class Attempts {
       .where('subject', 'in', keys)
       .execute();
     this.#refuseOver(rows, subjects, 0);
-    const counted = await this.#count(subjects, 1);
+    const counted = await this.#count(subjects, 1).catch((error: unknown) => {
+      if (!isOutcomeUnknown(error)) throw error;
+      return this.#count(subjects, 1);
+    });
     try {
       this.#refuseOver(counted, subjects, 1);
     } catch (error) {
       // The password is never checked, so the attempt does not count as a failure.
-      await this.#count(subjects, -1);
+      await this.takeBack(username, address);
       throw error;
     }
   }
 
   async takeBack(username: string, address: string): Promise<void> {
-    await this.#count(subjectsOf(username, address), -1);
+    await this.#count(subjectsOf(username, address), -1).catch((error: unknown) => {
+      if (!isOutcomeUnknown(error)) throw error;
+    });
   }
 
   async removeOld(): Promise<void> {
