@@ -44,7 +44,9 @@ export function shapeOf(sql: string): string {
 
 /** Cuts a statement at a nested comment, after which PostgreSQL and SQLite disagree on what is a string. */
 export function cutAtNestedComment(sql: string): string {
-  const nested = sql.matchAll(quoted).find(([text]) => text.startsWith('/*') && text.includes('/*', 2));
+  const nested = [...sql.matchAll(quoted)].find(
+    ([text]) => text.startsWith('/*') && text.includes('/*', 2),
+  );
   return nested === undefined ? sql : `${sql.slice(0, nested.index)}[cut at a nested comment]`;
 }
 
