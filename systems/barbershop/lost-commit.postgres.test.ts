@@ -74,9 +74,8 @@ it.each(['count', 'refund'])(
   async (step) => {
     await chat.authen.join(step);
     const subject = createHash('sha256').update(`["account","${step}"]`).digest('base64url');
-    const lose = (meanwhile) => proxy.loseNextCommit('response', meanwhile, subject);
-    // The refund is the second commit. Without a restart, the outcome of the first can be looked up.
-    const lost = step === 'count' ? lose(restart) : lose(() => {}).then(() => lose(restart));
+    // Only the refund has the parameter -1, which follows its length on the wire.
+    const lost = proxy.loseNextCommit('response', restart, step === 'count' ? subject : '\0\0\0\x02-1');
     await Promise.all([lost, chat.authen.signIn(step)]);
     const rows = await cluster.primary.ask(
       `SELECT count FROM sign_in_attempts WHERE subject = '${subject}'`,
