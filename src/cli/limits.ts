@@ -48,8 +48,8 @@ export const limits = {
   manifestBytesMax: 1 << 20,
   portPollMs: 50,
   /**
-   * Free ports are chosen below the ephemeral range. The system could give one of those to any other socket
-   * while its instance starts or restarts.
+   * Free ports are chosen below the ephemeral range. The system could give an ephemeral port to another
+   * socket while its instance starts or restarts.
    */
   freePortMin: 20_000,
   freePortMax: 29_999,
