@@ -57,6 +57,16 @@ beforeEach(async () => {
 afterEach(() => database.destroy());
 
 describe('signing in', () => {
+  it('allows no extra attempts after refunds from the previous window', async () => {
+    let nowMs = 0;
+    const attempts = new Attempts(database, { wallMs: () => nowMs });
+    for (let n = 0; n < 3; n++) await attempts.begin('anna', '::1');
+    nowMs += limits.attemptsWindowMs;
+    for (let n = 0; n < 3; n++) await attempts.takeBack('anna', '::1');
+    for (let n = 0; n < limits.attemptsAtAccountMax; n++) await attempts.begin('anna', '::1');
+    await expect(attempts.begin('anna', '::1')).rejects.toThrow('Too many failed attempts');
+  });
+
   it('does the same hashing work for an unknown user as for a wrong password', async () => {
     const accounts = await accountsAt(cheap);
     await accounts.signUp(anna);

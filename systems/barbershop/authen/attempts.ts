@@ -64,12 +64,14 @@ export class Attempts {
     const nowMs = this.#nowMs;
     const first = { count: Math.max(change, 0), ends_at_ms: nowMs + limits.attemptsWindowMs };
     const isOver = sql`sign_in_attempts.ends_at_ms <= ${nowMs}`;
+    // The sum is negative if a refund's attempt was counted in the previous window.
+    const sum = sql`sign_in_attempts.count + ${change}`;
     return this.#database
       .insertInto('sign_in_attempts')
       .values(subjects.map(({ key }) => ({ subject: key, ...first })))
       .onConflict((conflict) =>
         conflict.column('subject').doUpdateSet({
-          count: sql`CASE WHEN ${isOver} THEN excluded.count ELSE sign_in_attempts.count + ${change} END`,
+          count: sql`CASE WHEN ${isOver} THEN excluded.count WHEN ${sum} < 0 THEN 0 ELSE ${sum} END`,
           ends_at_ms: sql`CASE WHEN ${isOver} THEN excluded.ends_at_ms ELSE sign_in_attempts.ends_at_ms END`,
         }),
       )
