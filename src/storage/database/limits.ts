@@ -25,6 +25,8 @@ export const limits = {
   /** Statements whose durations are kept, and listed. Beyond the first, the faster half is forgotten. */
   timedStatementsMax: 500,
   slowestStatementsMax: 10,
+  /** Characters of a statement that determine its entry. Matching far more overflows the stack. */
+  timedStatementLengthMax: 1_000_000,
   /** The total text length of the prepared statements that a connection keeps. */
   preparedLengthMax: 250_000,
 

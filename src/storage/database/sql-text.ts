@@ -42,12 +42,24 @@ export function shapeOf(sql: string): string {
     .trim();
 }
 
-/** Cuts a statement at a nested comment, after which PostgreSQL and SQLite disagree on what is a string. */
-export function cutAtNestedComment(sql: string): string {
-  const nested = [...sql.matchAll(quoted)].find(
-    ([text]) => text.startsWith('/*') && text.includes('/*', 2),
-  );
-  return nested === undefined ? sql : `${sql.slice(0, nested.index)}[cut at a nested comment]`;
+/** Parts that end at the same place in every dialect, and last, the start of any other quote or comment. */
+const quotedOrAmbiguous = new RegExp(
+  [
+    /--[^\r\n]*(?:\r?\n|$)|\/\*(?:(?!\/\*)[\s\S])*?\*\//.source,
+    /'[^'\\]*'|(?<![\w$\u0080-\uffff])\$([A-Za-z_]\w*)?\$[\s\S]*?\$\1\$/.source,
+    /"[^"]*"|`\w*`|\[(?:[\w\s,:?]|\$\d)*\]/.source,
+    /(?<ambiguous>--|\/\*|['"`[]|\$(?!\d))/.source,
+  ].join('|'),
+  'g',
+);
+
+/** Cuts a statement at `lengthMax`, or earlier where `shapeOf` could mistake a string for code. */
+export function cutAtAmbiguity(sql: string, lengthMax: number): string {
+  const start = sql.slice(0, lengthMax);
+  for (const { groups, index } of start.matchAll(quotedOrAmbiguous)) {
+    if (groups?.ambiguous !== undefined) return `${start.slice(0, index)}[cut]`;
+  }
+  return sql.length > lengthMax ? `${start}[cut]` : sql;
 }
 
 /** Splits a statement into words, symbols and quoted parts. Layout and comments do not affect the result. */

@@ -25,13 +25,28 @@ it('logs a slow statement without its values, and then once a minute with the co
 
 it.each([
   ['DO $a$ $b$ secret $b$ $a$', 'DO ?'],
-  ["ALTER ROLE a PASSWORD E'a\\'secret'", 'ALTER ROLE a PASSWORD ?'],
+  ["ALTER ROLE a PASSWORD E'a\\'secret'", 'ALTER ROLE a PASSWORD E[cut]'],
   ["CALL p('/* /* secret */') /* it's */", 'CALL p(?)'],
-  ["CALL p(/* a /* b */ it's */ 'secret')", 'CALL p([cut at a nested comment]'],
+  ["CALL p(/* a /* b */ it's */ 'secret')", 'CALL p([cut]'],
+  ["SELECT E'a\\\nb\\'secret'", 'SELECT E[cut]'],
+  ["SELECT E'a'\n'b\\'secret'", 'SELECT ? [cut]'],
+  ['SELECT $é$secret$é$', 'SELECT [cut]'],
+  ['SELECT 1 AS a$$, $$secret$$', 'SELECT 1 AS a[cut]'],
+  ["SELECT -- c\r'a\nsecret'", 'SELECT [cut]'],
+  ["SELECT 1 [it's], 'secret'", 'SELECT 1 [cut]'],
+  ["SELECT 1 `it's`, 'secret'", 'SELECT 1 [cut]'],
+  ["SELECT 'secret", 'SELECT [cut]'],
+  ["SELECT a[$1], $2::int[], 'it''s' -- it's\r\nFROM `t` -- end", 'SELECT a[?], ?::int[], ? FROM `t`'],
 ])('shows no string literal of %s', (text, statement) => {
   const timer = new StatementTimer({});
   timer.record(text, 1, 0);
   expect(timer.slowest()).toMatchObject([{ statement }]);
+});
+
+it('times a statement with a string of many megabytes', () => {
+  const timer = new StatementTimer({});
+  timer.record(`INSERT INTO t VALUES (E'${'x'.repeat(9e6)}')`, 1, 0);
+  expect(timer.slowest()).toMatchObject([{ statement: 'INSERT INTO t VALUES (E[cut]' }]);
 });
 
 it('counts inserts of any number of rows as one statement', () => {
