@@ -1,5 +1,7 @@
+// Migration checksums depend on what these three patterns match.
 const comment = /--[^\n]*|\/\*[\s\S]*?\*\//;
-const literal = /\b[eE]'(?:[^'\\]|\\.|'')*'|'[^']*(?:''[^']*)*'|\$([A-Za-z_]\w*)?\$[\s\S]*?\$\1\$/;
+const literal =
+  /\b[eE]'[^'\\]*(?:(?:\\.|'')[^'\\]*)*'|'[^']*(?:''[^']*)*'|\$([A-Za-z_]\w*)?\$[\s\S]*?\$\1\$/;
 const identifier = /"(?:[^"]|"")*"/;
 const quoted = new RegExp(`${comment.source}|${literal.source}|${identifier.source}`, 'g');
 const token = new RegExp(`${quoted.source}|\\w+|\\S`, 'g');
