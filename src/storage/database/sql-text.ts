@@ -48,8 +48,8 @@ export function shapeOf(sql: string): string {
 const quotedOrAmbiguous = new RegExp(
   [
     /--[^\r\n]*(?:\r?\n|$)|\/\*(?:(?!\/\*)[\s\S])*?\*\//.source,
-    /'[^'\\]*'|(?<![\w$\u0080-\uffff])\$([A-Za-z_]\w*)?\$[\s\S]*?\$\1\$/.source,
-    /"[^"]*"|`\w*`|\[(?:[\w\s,:?]|\$\d)*\]/.source,
+    /'[^'\\]*'|(?<![\w$\u0080-\uffff])\$([A-Za-z_]\w*)?\$[^']*?\$\1\$/.source,
+    /"[^"]*"|`\w*`|\[(?:[\w\s,:?.]|\$\d|"\w*"|'[^'\\\]]*')*\]/.source,
     /(?<ambiguous>--|\/\*|['"`[]|\$(?!\d))/.source,
   ].join('|'),
   'g',

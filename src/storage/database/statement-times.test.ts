@@ -35,6 +35,8 @@ it.each([
   ["SELECT -- c\r'a\nsecret'", 'SELECT [cut]'],
   ["SELECT 1 [it's], 'secret'", 'SELECT 1 [cut]'],
   ["SELECT 1 `it's`, 'secret'", 'SELECT 1 [cut]'],
+  ["SELECT $a$, '$a$ secret'", 'SELECT [cut]'],
+  [`SELECT ARRAY['secret', "t"."a"] FROM t`, 'SELECT ARRAY[?, "t"."a"] FROM t'],
   ["SELECT 'secret", 'SELECT [cut]'],
   ["SELECT a[$1], $2::int[], 'it''s' -- it's\r\nFROM `t` -- end", 'SELECT a[?], ?::int[], ? FROM `t`'],
 ])('shows no string literal of %s', (text, statement) => {
@@ -47,6 +49,13 @@ it('times a statement with a string of many megabytes', () => {
   const timer = new StatementTimer({});
   timer.record(`INSERT INTO t VALUES (E'${'x'.repeat(9e6)}')`, 1, 0);
   expect(timer.slowest()).toMatchObject([{ statement: 'INSERT INTO t VALUES (E[cut]' }]);
+});
+
+it("does not list the migrator's statements", () => {
+  const timer = new StatementTimer({});
+  timer.record("SELECT name FROM unnest(ARRAY['a', 'b']) name WHERE to_regclass(name) IS NOT NULL", 1, 0);
+  timer.record("SELECT current_schema() AS schema, to_regtype('a') AS type", 1, 0);
+  expect(timer.slowest()).toEqual([]);
 });
 
 it('counts inserts of any number of rows as one statement', () => {

@@ -26,7 +26,7 @@ interface Entry {
   quietUntilMs: number;
 }
 
-const historyOrCatalog = /\b(schema_versions|sqlite_master|pg_advisory_\w+|to_regclass)\b/;
+const historyOrCatalog = /\b(schema_versions|sqlite_master|pg_advisory_\w+|to_regclass|to_regtype)\b/;
 
 const slowestFirst = (left: Entry, right: Entry): number =>
   right.totalMs / right.count - left.totalMs / left.count;

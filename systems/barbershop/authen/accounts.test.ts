@@ -57,7 +57,7 @@ beforeEach(async () => {
 afterEach(() => database.destroy());
 
 describe('signing in', () => {
-  it('allows no extra attempts after refunds from the previous window', async () => {
+  it('does not count below zero after refunds from the previous window', async () => {
     let nowMs = 0;
     const attempts = new Attempts(database, { wallMs: () => nowMs });
     for (let n = 0; n < 3; n++) await attempts.begin('anna', '::1');
