@@ -22,7 +22,7 @@ it('docs/reference/errors.md lists exactly the error codes in the source', () =>
 
 it('docs/reference/environment.md has every variable that services read', () => {
   const text = readFileSync(path.join(root, 'docs/reference/environment.md'), 'utf8');
-  const source = readFileSync(path.join(root, 'src/application/service/environment.ts'), 'utf8');
+  const source = readFileSync(path.join(root, 'src/application/service/settings/environment.ts'), 'utf8');
   const variables = [...source.matchAll(/read\('([A-Z_]+)'/g)].map(([, name]) => name as string);
   expect(variables.length).toBeGreaterThan(5);
   for (const variable of variables) expect(text).toContain(`\`${variable}\``);

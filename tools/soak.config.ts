@@ -7,6 +7,8 @@ export default defineConfig({
     root: path.resolve(import.meta.dirname, '..'),
     include: ['{src,systems,simulations,tools}/**/*.soak.ts'],
     exclude: ['**/node_modules/**'],
+    // Soaks choose their size with `inject('isFull')`.
+    provide: { isFull: process.env.HOLDFAST_SOAK === 'full' },
     pool: 'forks',
     // As in the tests, Node runs the files as they are.
     experimental: { viteModuleRunner: false, nodeLoader: false },

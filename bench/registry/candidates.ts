@@ -1,9 +1,8 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { freePort } from 'holdfast/service/testing';
 import { type Child, measured } from '../measure/child.ts';
 import { Load } from './load.ts';
 
@@ -82,15 +81,6 @@ export async function startEtcd(): Promise<Candidate> {
 async function stopAll(server: Child, load: Load): Promise<void> {
   await load.stop();
   await server.stop();
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, 'close');
-  return port;
 }
 
 async function healthy(url: string): Promise<void> {

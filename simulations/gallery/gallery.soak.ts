@@ -1,11 +1,13 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
-import { expect, it } from 'vitest';
+import { expect, inject, it } from 'vitest';
 import { gallery, simulateApp } from './gallery.ts';
 
-it.each(gallery)('the corrected $name passes 1,000 seeds', async ({ name, needsPostgres }) => {
+const seeds = inject('isFull') ? 1_000 : 100;
+
+it.each(gallery)(`the corrected $name passes ${seeds} seeds`, async ({ name, needsPostgres }) => {
   const postgres = needsPostgres && postgresUrl;
-  expect(await simulateApp(name, { isFixed: true, seeds: 1_000, postgres })).toMatchObject({
-    seeds: 1_000,
+  expect(await simulateApp(name, { isFixed: true, seeds, postgres })).toMatchObject({
+    seeds,
     warnings: [],
   });
 });

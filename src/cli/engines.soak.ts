@@ -1,10 +1,12 @@
 import { chmodSync, globSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, inject, it } from 'vitest';
 import { withPostgres } from '../operations/engines/index.ts';
 import { systemConfigText, TestFolder } from './testing/harness.ts';
 import { postgresData, postmasterPid, settledPrimary } from './testing/patroni.ts';
+
+const failovers = inject('isFull') ? 5 : 2;
 
 /** The barbershop on the real engines. The drills' clients chat and rate, and check both. */
 
@@ -53,7 +55,7 @@ function promotedAtMs(node: string): number {
 
 it.each(['replica-lag', 'cache-node-down'])('passes the drill %s', { timeout }, passes);
 
-it('loses and duplicates no write when the primary is killed five times', { timeout }, async () => {
+it(`loses and duplicates no write when the primary is killed ${failovers} times`, { timeout }, async () => {
   await Promise.all([signUp('rater'), signUp('rated', 'employee')]);
   const [rater, rated] = [await signIn('rater'), await signIn('rated')];
   let isOver = false;
@@ -85,7 +87,7 @@ it('loses and duplicates no write when the primary is killed five times', { time
   };
   try {
     // The drill kills Patroni along with PostgreSQL.
-    for (let round = 0; round < 5; round++) await failOver(() => passes('database-failover'));
+    for (let round = 0; round < failovers; round++) await failOver(() => passes('database-failover'));
     // The last round kills only PostgreSQL.
     await failOver(() => setTimeout(2_000, process.kill(postmasterPid(folder, primary), 'SIGKILL')));
   } finally {

@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
+import { freePort } from '../foundation/ports/index.ts';
 import { type Cli, configText, gone, TestFolder, twoServices, waitMs } from './testing/harness.ts';
 import { runs } from './up/driver/processes.ts';
 
@@ -113,7 +113,8 @@ describe('a killed up', { timeout: waitMs }, () => {
   });
 
   it('a new up takes over the ports while the old children are still exiting', async () => {
-    const [port, other] = await freePorts(2);
+    const port = await freePort();
+    const other = await freePort();
     folder = new TestFolder(
       configText(`'echo-a': { main, port: ${port}, env: { MODE: 'deaf' } }, b: { main, port: ${other} }`),
     );
@@ -202,12 +203,4 @@ describe('the death of a parent process', { timeout: waitMs }, () => {
 function guardsOf(pid: number): number[] {
   const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim().split(' ').map(Number);
   return children.filter((child) => readFileSync(`/proc/${child}/comm`, 'utf8').trim() === 'sh');
-}
-
-async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.once('listening', resolve))));
-  const ports = servers.map((server) => (server.address() as { port: number }).port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
 }

@@ -1,7 +1,9 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { simulate } from 'holdfast/simulate';
-import { expect, it } from 'vitest';
+import { expect, inject, it } from 'vitest';
 import scenario from './scenario.ts';
+
+const seeds = inject('isFull') ? 1_000 : 30;
 
 const options = {
   ...scenario,
@@ -14,9 +16,9 @@ const engines = [
 ];
 
 it.each(engines)(
-  'passes 1,000 seeds on $engine',
+  `passes ${seeds} seeds on $engine`,
   async ({ postgres }) => {
-    expect(await simulate({ ...options, postgres, seeds: 1_000 })).toMatchObject({ warnings: [] });
+    expect(await simulate({ ...options, postgres, seeds })).toMatchObject({ warnings: [] });
   },
   7_200_000,
 );

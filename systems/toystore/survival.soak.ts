@@ -1,10 +1,12 @@
 import { setTimeout } from 'node:timers/promises';
 import { Prng } from 'holdfast/std';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, inject, it } from 'vitest';
 import { audit } from './testing/audit.ts';
 import { Customers } from './testing/customers.ts';
 import { Toystore } from './testing/toystore.ts';
 import { killed, paused, trouble } from './testing/trouble.ts';
+
+const catalogKills = inject('isFull') ? 100 : 20;
 
 const toys = ['Tux', 'Uno', 'Lego'];
 let store: Toystore;
@@ -31,12 +33,12 @@ it.each([
   },
 );
 
-it('loses and duplicates no stock when the catalog is killed 100 times', {
+it(`loses and duplicates no stock when the catalog is killed ${catalogKills} times`, {
   timeout: 1_200_000,
 }, async () => {
   const prng = new Prng(100);
   const customers = new Customers(store, toys);
-  for (let time = 0; time < 100; time++) {
+  for (let time = 0; time < catalogKills; time++) {
     await setTimeout(prng.below(3_000));
     await store.catalog.kill();
     await store.catalog.start();

@@ -1,7 +1,7 @@
 /** The order of src: a folder may import from earlier rows only, never from its own row or a later one. */
 export const ranks: readonly (readonly string[])[] = [
   ['foundation/std'],
-  ['foundation/tls', 'foundation/cluster-key'],
+  ['foundation/tls', 'foundation/cluster-key', 'foundation/ports'],
   ['foundation/host', 'foundation/schema'],
   ['foundation/telemetry'],
   ['network/http1', 'network/link', 'network/grpc'],
@@ -60,6 +60,15 @@ export const proofFolders: readonly string[] = [
   'verification/simulate',
   'verification/virtual-node',
 ];
+
+/** Folders whose behaviour tests use them as an application does, through a folder of a later row. */
+export const testedThrough: Readonly<Record<string, readonly string[]>> = {
+  'application/events': ['application/api'],
+  'application/jobs': ['application/api'],
+  'application/transactions': ['application/api'],
+  'verification/simulate': ['operations/scenario', 'operations/topology'],
+  'verification/virtual-node': ['operations/scenario'],
+};
 
 export function rankOf(folder: string): number | undefined {
   const rank = ranks.findIndex((row) => row.includes(folder));

@@ -2,18 +2,21 @@ import { setTimeout } from 'node:timers/promises';
 import { defineApi, defineJob, implement } from 'holdfast';
 import * as library from 'holdfast/jobs';
 import { simulate } from 'holdfast/simulate';
-import { expect, it } from 'vitest';
+import { expect, inject, it } from 'vitest';
 import { z } from 'zod';
 import { libraryWith, mutants } from './mutants.ts';
 import { jobsScenario } from './scenario.ts';
+
+const seeds = inject('isFull') ? 1_000 : 300;
+const firstSeeds = inject('isFull') ? [1, 1_001, 2_001, 3_001, 4_001] : [1];
 
 it.each(mutants)('finds the planted bug: $bug', async (mutant) => {
   const run = simulate({ ...jobsScenario(libraryWith(mutant)), seeds: 500, settleMs: 40_000 });
   await expect(run).rejects.toMatchObject({ cause: { message: expect.stringMatching(mutant.foundBy) } });
 });
 
-it.each([1, 1_001, 2_001, 3_001, 4_001])('jobs take effect once in 1,000 seeds from %i', async (seed) => {
-  const { faults } = await simulate({ ...jobsScenario(library), seed, seeds: 1_000 });
+it.each(firstSeeds)(`jobs take effect once in ${seeds} seeds from %i`, async (seed) => {
+  const { faults } = await simulate({ ...jobsScenario(library), seed, seeds });
   expect(Object.keys(faults)).toEqual(expect.arrayContaining(['crash', 'pause', 'clock', 'commit']));
 });
 

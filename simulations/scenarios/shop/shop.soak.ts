@@ -1,18 +1,20 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { simulate } from 'holdfast/simulate';
-import { expect, it } from 'vitest';
+import { expect, inject, it } from 'vitest';
 import scenario from '../../../templates/app/scenario.ts';
 import { app, collectGarbage, services } from './set-up.ts';
 
-it('repeats 1,000 seeds in a competing process, and keeps memory flat over 5,000', async () => {
+const seeds = inject('isFull') ? 1_000 : 100;
+
+it(`repeats ${seeds} seeds in a competing process, and keeps memory flat over ${5 * seeds}`, async () => {
   const program = `import { simulate } from 'holdfast/simulate'; import scenario from '${app}scenario.ts';
-    const { traceHash } = await simulate({ ...scenario, services: ${JSON.stringify(services)}, seeds: 1000 });
+    const { traceHash } = await simulate({ ...scenario, ...${JSON.stringify({ services, seeds })} });
     console.log(traceHash);`;
   const other = promisify(execFile)(process.execPath, ['--input-type=module', '-e', program]);
   const heapMib = [];
-  for (let seed = 1; seed < 5_000; seed += 1_000) {
-    const { traceHash } = await simulate({ ...scenario, services, seed, seeds: 1_000 });
+  for (let seed = 1; seed < 5 * seeds; seed += seeds) {
+    const { traceHash } = await simulate({ ...scenario, services, seed, seeds });
     if (seed === 1) expect((await other).stdout.trim()).toBe(traceHash);
     collectGarbage();
     const { heapUsed, rss } = process.memoryUsage();

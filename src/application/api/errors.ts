@@ -1,6 +1,6 @@
 import { decodeOutput, type FieldProblem, type Schema } from '../../foundation/schema/index.ts';
 import { type ErrorCode, errorCodes, HoldfastError } from '../../foundation/std/index.ts';
-import type { Received } from './call.ts';
+import type { Received } from './client/call.ts';
 import { type Api, type Binding, dataOf, type Operation } from './contract.ts';
 import type { ErrorEnvelope } from './wire.ts';
 

@@ -5,12 +5,18 @@ import { type EventOptions, planConsumers, usesEvents } from '../events/index.ts
 import { type JobOptions, planQueues, usesJobs } from '../jobs/index.ts';
 import type { ServiceContext, ServiceDefinition, VariablesOf, VariablesSchema } from '../service/index.ts';
 import type { Action, Guard, TransactionClients, TransactionDefinitions } from '../transactions/index.ts';
-import type { Clients } from './client.ts';
-import type { Authorizers, Handlers, MiddlewareChain, MiddlewareContext, Without } from './context.ts';
+import type { Clients } from './client/client.ts';
 import type { Api } from './contract.ts';
-import type { AuthenticationRequest } from './exchange.ts';
-import type { Notifications } from './notifications.ts';
-import type { OpenOptions } from './open.ts';
+import type {
+  Authorizers,
+  Handlers,
+  MiddlewareChain,
+  MiddlewareContext,
+  Without,
+} from './server/context.ts';
+import type { AuthenticationRequest } from './server/exchange.ts';
+import type { Notifications } from './server/notifications.ts';
+import type { OpenOptions } from './server/open.ts';
 import { type AnyUser, type ApiErrorResponse, operationHeader, type User } from './wire.ts';
 
 type None = Record<never, never>;
@@ -178,7 +184,7 @@ export function implement<
     async http(app, context) {
       // The contract's module is also imported by configs and clients, so the rest is loaded at the start.
       const { addEndpoints } = await import('../service/index.ts');
-      const { openService } = await import('./open.ts');
+      const { openService } = await import('./server/open.ts');
       const { endpoints, scope, close } = await openService(api, options, context);
       app.addHook('onClose', close);
       refuseOtherRoutes(app, api);

@@ -9,15 +9,15 @@
  * ```
  */
 export { type WithDates, withDates } from '../../foundation/schema/index.ts';
-export type { ErrorOf } from './call-types.ts';
-export { type CallOptions, type Client, type Clients, createClient, type Send } from './client.ts';
-export type { Handlers, Middleware, MiddlewareContext, Next, OperationContext } from './context.ts';
+export type { ErrorOf } from './client/call-types.ts';
+export { type CallOptions, type Client, type Clients, createClient, type Send } from './client/client.ts';
 export type { Api, ApiOptions, Binding, Operation } from './contract.ts';
 export { defineApi } from './define.ts';
 export { ApiError, InvalidInput } from './errors.ts';
-export type { AuthenticationRequest, OperationRequest } from './exchange.ts';
 export { type Implementation, implement, type Scope, type TypedService } from './implement.ts';
-export type { Notifications } from './notifications.ts';
-export { type OpenApiOptions, openApi } from './openapi.ts';
-export type { Download, Upload } from './transfers.ts';
+export { type OpenApiOptions, openApi } from './openapi/openapi.ts';
+export type { Handlers, Middleware, MiddlewareContext, Next, OperationContext } from './server/context.ts';
+export type { AuthenticationRequest, OperationRequest } from './server/exchange.ts';
+export type { Notifications } from './server/notifications.ts';
+export type { Download, Upload } from './server/transfers.ts';
 export { type ApiErrorResponse, type OperationSummary, operationsPath, type User } from './wire.ts';

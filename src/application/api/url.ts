@@ -1,5 +1,5 @@
 import type { Schema } from '../../foundation/schema/index.ts';
-import { choicesOf, type JsonSchema, jsonSchemaOf, listOf, typesOf } from './json-schema.ts';
+import { choicesOf, type JsonSchema, jsonSchemaOf, listOf, typesOf } from './openapi/json-schema.ts';
 
 /**
  * A typed client adds this query parameter where the text of a URL could be read as another value, such as

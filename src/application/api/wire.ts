@@ -1,7 +1,7 @@
 import type { FieldProblem } from '../../foundation/schema/index.ts';
 import type { ErrorResponse } from '../service/index.ts';
 import type { Binding } from './contract.ts';
-import type { JsonSchema } from './json-schema.ts';
+import type { JsonSchema } from './openapi/json-schema.ts';
 
 /** The body of every error response. */
 export interface ErrorEnvelope {

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, inject, it, onTestFinished } from 'vitest';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { type AnyTables, type Database, openDatabase } from '../../storage/database/index.ts';
 import { newSqlite, type TestPlace } from '../../storage/database/testing/index.ts';
@@ -7,7 +7,7 @@ import { newPostgres } from '../../storage/database/testing/postgres/index.ts';
 import { ServiceProcess } from '../service/testing/index.ts';
 import { type EventsStatus, eventsPath } from './index.ts';
 
-const eventCount = 100_000;
+const eventCount = inject('isFull') ? 100_000 : 10_000;
 const killsMin = 16;
 const main = 'src/application/events/testing/soak-service.ts';
 const pick = <T>(items: readonly T[]): T => items[Math.floor(Math.random() * items.length)] as T;

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, inject, it, onTestFinished } from 'vitest';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { openDatabase } from '../../storage/database/index.ts';
 import { newSqlite } from '../../storage/database/testing/index.ts';
@@ -9,7 +9,7 @@ import { ServiceProcess } from '../service/testing/index.ts';
 import { jobsPath } from './index.ts';
 
 const main = path.join(import.meta.dirname, 'testing/soak-service.ts');
-const jobCount = 100_000;
+const jobCount = inject('isFull') ? 100_000 : 10_000;
 const pick = (items) => items[Math.floor(Math.random() * items.length)];
 const poll = (read, timeout = 120_000) => expect.poll(read, { timeout, interval: 100 });
 const queueOf = async (instance, name) =>

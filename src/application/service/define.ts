@@ -5,17 +5,17 @@ import type { Logger, Meter } from '../../foundation/telemetry/index.ts';
 import type { Calls, Discovery } from '../../network/calls/index.ts';
 import type { GrpcService } from '../../network/grpc/index.ts';
 import type { AnyTables, Database, DatabaseDefinition } from '../../storage/database/index.ts';
-import type { Allowed, Callers } from './callers.ts';
-import type { Upstreams } from './calls.ts';
-import type { Endpoint } from './endpoints.ts';
-import type { ServiceEnvironment, Variables } from './environment.ts';
+import type { Allowed, Callers } from './access/callers.ts';
 import type { ErrorBody } from './errors.ts';
-import type { AcceptWebSocket, DirectRoute, MakeFront } from './front.ts';
-import type { ForwardGrpc } from './grpc.ts';
+import type { ForwardGrpc } from './grpc/grpc.ts';
+import type { Addresses } from './lifecycle/registration.ts';
 import type { ServiceLimits } from './limits.ts';
-import type { Addresses } from './registration.ts';
+import type { Upstreams } from './outbound/calls.ts';
+import type { AcceptWebSocket, DirectRoute, MakeFront } from './port/front.ts';
+import type { Endpoint } from './requests/endpoints.ts';
+import type { ServiceEnvironment, Variables } from './settings/environment.ts';
+import type { VariablesOf, VariablesSchema } from './settings/variables.ts';
 import type { HandleMessage } from './telemetry/messages.ts';
-import type { VariablesOf, VariablesSchema } from './variables.ts';
 
 /** What a service's handlers have access to. */
 export interface ServiceContext<Tables = AnyTables, Config = unknown> {

@@ -1,22 +1,12 @@
 export { keyHeaders } from '../../foundation/cluster-key/index.ts';
 export { callerOf } from '../../foundation/tls/index.ts';
 export { currentTraceparent } from '../../network/calls/serving/index.ts';
-export { writeBatched } from './batching.ts';
-export { acceptBodies } from './body.ts';
-export { type Allowed, callerCheck, checkClaim, everyService } from './callers.ts';
-export { compressResponses, decompressBody } from './compression.ts';
-export { isCrossSiteWrite, refuseCrossSite } from './cross-site.ts';
-export type { DatabaseReport } from './database-command.ts';
+export { type Allowed, callerCheck, checkClaim, everyService } from './access/callers.ts';
+export { isCrossSiteWrite, refuseCrossSite } from './access/cross-site.ts';
+export { keyCheck } from './access/key.ts';
+export { plaintextWarning } from './access/plaintext.ts';
+export type { DatabaseReport } from './database/database-command.ts';
 export { defineService, type ServiceContext, type ServiceDefinition } from './define.ts';
-export {
-  addEndpoints,
-  type Endpoint,
-  type EndpointHeaders,
-  type EndpointRequest,
-  type EndpointResponse,
-  internalEndpoint,
-} from './endpoints.ts';
-export { isLoopback, parseEnvironment, type ServiceEnvironment, type Variables } from './environment.ts';
 export type {
   /** @deprecated Use `ErrorResponse`. */
   ErrorResponse as ErrorAnswer,
@@ -31,7 +21,17 @@ export {
   toErrorResponse as answerTo,
   wantsEnvelope,
 } from './errors.ts';
-export { EventStreams, formatEvent, startEventStream } from './event-stream.ts';
+export type { ForwardGrpc } from './grpc/grpc.ts';
+export { acceptBodies } from './http/body.ts';
+export { compressResponses, decompressBody } from './http/compression.ts';
+export { EventStreams, formatEvent, startEventStream } from './http/event-stream.ts';
+export { mount } from './http/mount.ts';
+export { internalPrefix, isAlwaysAnswered } from './lifecycle/health.ts';
+export { type Addresses, announcedHost } from './lifecycle/registration.ts';
+export { type RunOptions, runService } from './lifecycle/run.ts';
+export type { RunningService, StartOptions } from './lifecycle/running.ts';
+export { startService } from './lifecycle/start.ts';
+export type { ServiceLimits } from './limits.ts';
 export type {
   AcceptWebSocket,
   DirectReply,
@@ -39,21 +39,26 @@ export type {
   FrontPort,
   HttpFront,
   MakeFront,
-} from './front.ts';
-export type { ForwardGrpc } from './grpc.ts';
-export { internalPrefix, isAlwaysAnswered } from './health.ts';
-export { keyCheck } from './key.ts';
-export { isLabMode } from './lab.ts';
-export type { ServiceLimits } from './limits.ts';
-export { mount } from './mount.ts';
-export { plaintextWarning } from './plaintext.ts';
-export { type Addresses, announcedHost } from './registration.ts';
-export { type RunOptions, runService } from './run.ts';
-export type { RunningService, StartOptions } from './running.ts';
-export type { Setting, Settings } from './settings.ts';
-export { startService } from './start.ts';
+} from './port/front.ts';
+export { writeBatched } from './requests/batching.ts';
+export {
+  addEndpoints,
+  type Endpoint,
+  type EndpointHeaders,
+  type EndpointRequest,
+  type EndpointResponse,
+  internalEndpoint,
+} from './requests/endpoints.ts';
+export {
+  isLoopback,
+  parseEnvironment,
+  type ServiceEnvironment,
+  type Variables,
+} from './settings/environment.ts';
+export { isLabMode } from './settings/lab.ts';
+export type { Setting, Settings } from './settings/settings.ts';
+export { exitOnBadUsage } from './settings/usage.ts';
+export { type Variable, variable } from './settings/variable.ts';
+export { readVariables, type VariablesOf, type VariablesSchema } from './settings/variables.ts';
 export type { HandleMessage, ReceivedMessage } from './telemetry/messages.ts';
 export type { EndedRequest, RequestTelemetry } from './telemetry/requests.ts';
-export { exitOnBadUsage } from './usage.ts';
-export { type Variable, variable } from './variable.ts';
-export { readVariables, type VariablesOf, type VariablesSchema } from './variables.ts';

@@ -2,10 +2,10 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { nodeHost } from '../../foundation/host/node/index.ts';
+import { freePort } from '../../foundation/ports/index.ts';
 import { createLogger } from '../../foundation/telemetry/index.ts';
-import { parseEnvironment } from './environment.ts';
-import { RegistrySide } from './registration.ts';
-import { freePort } from './testing/ports.ts';
+import { RegistrySide } from './lifecycle/registration.ts';
+import { parseEnvironment } from './settings/environment.ts';
 import { startUnderTest } from './testing/service-under-test.ts';
 
 it("validates and serializes by a route's schema as Fastify does by default", async () => {

@@ -2,7 +2,7 @@ import type { Host } from '../../foundation/host/index.ts';
 import { createLogger, type Logger } from '../../foundation/telemetry/index.ts';
 import { currentContext } from '../../network/calls/serving/index.ts';
 import type { ServiceDefinition } from './define.ts';
-import type { ServiceEnvironment } from './environment.ts';
+import type { ServiceEnvironment } from './settings/environment.ts';
 
 /** Creates a service's logger, with the format and level from its environment. */
 export function serviceLogger(

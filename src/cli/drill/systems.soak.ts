@@ -1,7 +1,11 @@
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, inject, it } from 'vitest';
 import { systemConfigText, TestFolder } from '../testing/harness.ts';
 
-/** Runs every drill three times on each system, and checks that the drills detect every injected bug. */
+// Runs drills on each system, and checks that they detect every injected bug. The full size runs every drill
+// three times.
+const isFull = inject('isFull');
+const rounds = isFull ? 3 : 1;
+const drills = isFull ? 'all' : 'kill';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
@@ -9,11 +13,11 @@ afterEach(() => folder.close());
 const timeout = 45 * 60_000;
 
 describe.each(['echo', 'kvs', 'toystore', 'barbershop'])('%s', (name) => {
-  it('passes all drills three times in a row', { timeout }, async () => {
+  it(`passes drill ${drills} in ${rounds} rounds`, { timeout }, async () => {
     folder = new TestFolder(systemConfigText(name));
     await folder.up();
-    for (let round = 1; round <= 3; round++) {
-      const { code, out, err } = await folder.run('drill', 'all');
+    for (let round = 1; round <= rounds; round++) {
+      const { code, out, err } = await folder.run('drill', drills);
       expect(code, `round ${round}:\n${out}${err}`).toBe(0);
     }
   });
@@ -28,9 +32,9 @@ it.each([
 ])('%s with %s fails its drills: %s is broken', { timeout }, async (name, how, promise) => {
   folder = new TestFolder(systemConfigText(name));
   await folder.up(['--break', how]);
-  const { code, out } = await folder.run('drill', 'all');
+  const { code, out } = await folder.run('drill', drills);
   expect(code, out).toBe(1);
   // The barbershop's three drills of transactions have clients that send no messages.
-  expect(out).toContain(`\n${name === 'barbershop' ? 3 : 0} of `);
+  if (isFull) expect(out).toContain(`\n${name === 'barbershop' ? 3 : 0} of `);
   expect(out).toMatch(new RegExp(`\\n {4}${promise} +BROKEN\\n`));
 });

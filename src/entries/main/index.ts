@@ -29,7 +29,7 @@ export {
 export { defineEvent } from '../../application/events/index.ts';
 export { defineJob } from '../../application/jobs/index.ts';
 export { defineService } from '../../application/service/define.ts';
-export { variable } from '../../application/service/variable.ts';
+export { variable } from '../../application/service/settings/variable.ts';
 export { defineSaga, defineTwoPhaseCommit } from '../../application/transactions/define.ts';
 export { TransactionError } from '../../application/transactions/errors.ts';
 export { HoldfastError } from '../../foundation/std/index.ts';

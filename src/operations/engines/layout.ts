@@ -1,8 +1,8 @@
-import { randomBytes, randomInt } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { freePort, isPortFree } from '../../foundation/ports/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { EngineName } from '../topology/index.ts';
 import { limits } from './limits.ts';
@@ -45,15 +45,14 @@ export async function openLayout(dataFolder: string, reserved: readonly number[]
   const file = layoutFile(dataFolder);
   const hasData = (engine: EngineName): boolean => existsSync(join(folder, nodeName(engine, 0)));
   if (existsSync(file) || hasData('postgres') || hasData('redis')) return readLayout(dataFolder);
-  const taken = new Set(reserved);
   const password = randomBytes(24).toString('hex');
-  const etcd = [{ port: await freePort(taken), peer: await freePort(taken) }];
+  const etcd = [{ port: await nodePort(reserved), peer: await nodePort(reserved) }];
   const layout: Layout = { version: 1, password, etcd, postgres: [], redis: [] };
   while (layout.postgres.length < limits.postgresNodes) {
-    layout.postgres.push({ port: await freePort(taken), api: await freePort(taken) });
+    layout.postgres.push({ port: await nodePort(reserved), api: await nodePort(reserved) });
   }
   while (layout.redis.length < limits.redisNodes) {
-    const port = await freePort(taken);
+    const port = await nodePort(reserved);
     layout.redis.push({ port, bus: port + limits.busPortOffset });
   }
   mkdirSync(folder, { recursive: true });
@@ -69,20 +68,11 @@ export function engineUrl(layout: Layout, engine: EngineName, service: string): 
   return addresses.map((address) => `redis://:${layout.password}@${address}`).join();
 }
 
-async function freePort(taken: Set<number>): Promise<number> {
-  for (let tries = 0; tries < limits.portTriesMax; tries++) {
-    const port = randomInt(limits.portMin, limits.portMax + 1);
-    const pair = [port, port + limits.busPortOffset];
-    if (pair.some((each) => taken.has(each))) continue;
-    taken.add(port);
-    if ((await Promise.all(pair.map(isFree))).every(Boolean)) return port;
-  }
-  throw new HoldfastError('unavailable', `No port from ${limits.portMin} to ${limits.portMax} is free.`);
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer().once('error', () => resolve(false));
-    server.listen({ host: loopback, port, exclusive: true }, () => server.close(() => resolve(true)));
-  });
+/** A port for a node, chosen so that the port of a Redis Cluster bus above it is free too. */
+function nodePort(reserved: readonly number[]): Promise<number> {
+  const accepts = async (port: number): Promise<boolean> => {
+    const busPort = port + limits.busPortOffset;
+    return !reserved.includes(port) && !reserved.includes(busPort) && (await isPortFree(busPort));
+  };
+  return freePort({ portMin: limits.portMin, portMax: limits.portMax, accepts });
 }

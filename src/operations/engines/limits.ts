@@ -9,7 +9,6 @@ export const limits = {
   portMax: 19_999,
   /** Redis Cluster's bus listens this far above the client port. */
   busPortOffset: 10_000,
-  portTriesMax: 1_000,
 
   /** The health check intervals for a node that is starting, and for one that is ready. */
   startingPeriodMs: 200,

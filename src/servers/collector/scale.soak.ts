@@ -1,13 +1,15 @@
-import { expect, it } from 'vitest';
+import { expect, inject, it } from 'vitest';
 import { measureScale } from './testing/scale.ts';
+
+const records = inject('isFull') ? 5_000_000 : 500_000;
 
 /** The timeout allows for a busy machine. */
 const timeout = 45 * 60_000;
 
-it('five million log records: none is lost, and each search takes less than a second', {
+it(`${records} log records: none is lost, and each search takes less than a second`, {
   timeout,
 }, async () => {
-  const figures = await measureScale(5_000_000);
+  const figures = await measureScale(records);
   console.log(figures);
   expect(figures.lost).toBe(0);
   for (const { what, found, pageMs } of figures.searches) {

@@ -1,19 +1,21 @@
 import { setTimeout as pass } from 'node:timers/promises';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, inject, it } from 'vitest';
 import { Cluster } from '../testing/cluster.ts';
 import { Load } from './testing/load.ts';
 import { Writers } from './testing/writers.ts';
+
+const kills = inject('isFull') ? 50 : 10;
 
 let cluster: Cluster;
 
 afterEach(() => cluster?.stop());
 
-it('no acknowledged write is lost when all replicas are killed 50 times under heavy load', async () => {
+it(`no acknowledged write is lost when all replicas are killed ${kills} times under heavy load`, async () => {
   cluster = await Cluster.start(3);
   const load = new Load(cluster.replicas, 3).start();
   const writers = new Writers(cluster.replicas, 48);
   const rates: number[] = [];
-  for (let round = 0; round < 50; round++) {
+  for (let round = 0; round < kills; round++) {
     rates.push(await writers.more(2_000 + 97 * round));
     await Promise.all(cluster.replicas.map((replica) => replica.kill()));
     await Promise.all(cluster.replicas.map((replica) => replica.start()));
@@ -25,7 +27,7 @@ it('no acknowledged write is lost when all replicas are killed 50 times under he
   const median = rates.toSorted((one, other) => one - other)[rates.length >> 1] ?? 0;
   const summary = [`${writers.acknowledged} writes acknowledged`, `${Math.round(median)}/s before a kill`];
   console.log(
-    `survival, all replicas killed 50 times: ${summary.join(', ')}, at least ${Math.round(slowest)}/s`,
+    `survival, all replicas killed ${kills} times: ${summary.join(', ')}, at least ${Math.round(slowest)}/s`,
   );
   await load.verify();
   for (const replica of cluster.replicas) expect(await writers.missingAt(replica)).toEqual([]);

@@ -20,7 +20,7 @@ import {
   startService,
   type Variables,
 } from '../../service/index.ts';
-import { type Client, createClient } from '../client.ts';
+import { type Client, createClient } from '../client/client.ts';
 import type { Api } from '../contract.ts';
 
 export interface StartServicesOptions {

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, inject, it } from 'vitest';
 import { limits } from '../../../network/calls/index.ts';
 import { blackHole } from './testing/black-hole.ts';
 import { ejectedAndHealed, failingFast } from './testing/failing-fast.ts';
@@ -6,13 +6,16 @@ import { flapping } from './testing/flapping.ts';
 import { outage } from './testing/outage.ts';
 import { storm } from './testing/storm.ts';
 
+const kills = inject('isFull') ? 80 : 20;
+const stormMs = inject('isFull') ? 60_000 : 15_000;
+
 const timeoutMs = 5 * 60_000;
 
 describe('one instance of three', () => {
   it.each(['p2c', 'round-robin'] as const)(
-    'killing one instance 80 times fails no GET and repeats no POST (%s)',
+    `killing one instance ${kills} times fails no GET and repeats no POST (%s)`,
     async (balance) => {
-      const figures = await flapping({ kills: 80, perS: 300, delayMs: 20, balance });
+      const figures = await flapping({ kills, perS: 300, delayMs: 20, balance });
       expect(figures.getFailures).toEqual([]);
       expect(figures.postFailuresUnowed).toEqual([]);
       expect(figures.postsRepeated).toEqual([]);
@@ -34,7 +37,7 @@ describe('one instance of three', () => {
     timeoutMs,
   );
 
-  it.each([5, 20, 100])(
+  it.each(inject('isFull') ? [5, 20, 100] : [20])(
     'an instance that responds 500 at once gets under 2 % of calls if others take %i ms',
     async (delayMs) => {
       const figures = await failingFast({ delayMs, lastsMs: 60_000, perS: 200 });
@@ -69,9 +72,9 @@ describe('an outage of all instances', () => {
   );
 
   it.each(['answers 503', 'resets after reading', 'is not listening'] as const)(
-    'keeps retries within the budget for a minute at 500 requests/s when the service %s',
+    'keeps retries within the budget at 500 requests/s when the service %s',
     async (trouble) => {
-      const figures = await storm({ trouble, lastsMs: 60_000, perS: 500 });
+      const figures = await storm({ trouble, lastsMs: stormMs, perS: 500 });
       const freeMax = trouble === 'is not listening' ? figures.freeMax : 0;
       expect(figures.attempts).toBeLessThanOrEqual(figures.allowed + limits.retryBudgetSavedMin + freeMax);
       expect(figures.wellAnswered).toBe(0);

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { freePort } from '../../../foundation/ports/index.ts';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import type { ServiceDefinition } from '../define.ts';
 import { OtlpSink } from '../testing/otlp-sink.ts';
-import { freePort } from '../testing/ports.ts';
 import { type ServiceUnderTest, startUnderTest } from '../testing/service-under-test.ts';
 
 let sink: OtlpSink;

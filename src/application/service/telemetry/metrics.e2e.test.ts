@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { request } from 'undici';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { ServiceDefinition } from '../define.ts';
-import type { StartOptions } from '../running.ts';
+import type { StartOptions } from '../lifecycle/running.ts';
 import { type ServiceUnderTest, startUnderTest } from '../testing/service-under-test.ts';
 
 const started: ServiceUnderTest[] = [];

@@ -11,10 +11,10 @@ import {
 } from '../../../foundation/telemetry/index.ts';
 import type { Calls, CallsEvent, CallsOptions } from '../../../network/calls/index.ts';
 import type { QueryEnded } from '../../../storage/database/index.ts';
-import { logCalls } from '../calls.ts';
-import type { ServiceEnvironment } from '../environment.ts';
-import { isAlwaysAnswered, metricsPath } from '../health.ts';
-import { scraperGuard } from '../key.ts';
+import { scraperGuard } from '../access/key.ts';
+import { isAlwaysAnswered, metricsPath } from '../lifecycle/health.ts';
+import { logCalls } from '../outbound/calls.ts';
+import type { ServiceEnvironment } from '../settings/environment.ts';
 import { callMetrics, watchUpstreams } from './calls.ts';
 import { RequestTelemetry } from './requests.ts';
 import { Tracing } from './tracing.ts';

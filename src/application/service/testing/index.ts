@@ -1,4 +1,6 @@
 /** Services as processes, for tests and benches. */
+
+export { freePort } from '../../../foundation/ports/index.ts';
 export type {
   ServiceResponse,
   /** @deprecated Use `ServiceResponse`. */
@@ -14,7 +16,6 @@ export type {
   ExportedSpan as ToldSpan,
 } from './otlp-sink.ts';
 export { type ExportedLog, type ExportedPoint, type ExportedSpan, OtlpSink } from './otlp-sink.ts';
-export { freePort } from './ports.ts';
 export { ServiceProcess, type ServiceProcessOptions } from './process.ts';
 export type {
   /** @deprecated Use `RawResponse`. */

@@ -5,6 +5,4 @@ export const limits = {
   requestMs: 15_000,
   waitMs: 20_000,
   pollMs: 20,
-  portMin: 20_000,
-  portMax: 32_000,
 } as const;

@@ -1,8 +1,8 @@
 import { faultsAllowedBy, nodeHost } from '../../../foundation/host/node/index.ts';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { defineService, type ServiceDefinition } from '../define.ts';
-import type { RunningService, StartOptions } from '../running.ts';
-import { startService } from '../start.ts';
+import type { RunningService, StartOptions } from '../lifecycle/running.ts';
+import { startService } from '../lifecycle/start.ts';
 import { RawConnection } from './raw-connection.ts';
 
 export interface ServiceUnderTest {

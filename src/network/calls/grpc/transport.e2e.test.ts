@@ -6,6 +6,7 @@ import { createClient } from '@connectrpc/connect';
 import * as grpcJs from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { freePort } from '../../../foundation/ports/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
   GrpcServer,
@@ -79,15 +80,6 @@ async function failure(promise: Promise<unknown>): Promise<HoldfastError> {
   const error = await promise.catch((reason: unknown) => reason);
   expect(error).toBeInstanceOf(HoldfastError);
   return error as HoldfastError;
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, 'close');
-  return port;
 }
 
 describe('typed gRPC clients', () => {

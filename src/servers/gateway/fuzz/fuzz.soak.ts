@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, inject, it } from 'vitest';
 import { seedOf } from '../../../foundation/host/acceptance/index.ts';
 import { runFuzz } from './testing/fuzz.ts';
 import { RequestFuzz } from './testing/requests.ts';
@@ -6,7 +6,7 @@ import { ResponseFuzz } from './testing/responses.ts';
 
 const seed = seedOf(import.meta.url);
 /** The total duration of both fuzzers. */
-const minutes = Number(process.env.HOLDFAST_SOAK_MINUTES ?? 30);
+const minutes = Number(process.env.HOLDFAST_SOAK_MINUTES ?? (inject('isFull') ? 30 : 2));
 const eachMs = (minutes * 60_000) / 2;
 
 it.each([

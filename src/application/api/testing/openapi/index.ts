@@ -1,5 +1,5 @@
 import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
-import type { JsonSchema } from '../../json-schema.ts';
+import type { JsonSchema } from '../../openapi/json-schema.ts';
 
 type Content = Readonly<Record<string, { readonly schema?: JsonSchema }>>;
 

@@ -2,9 +2,10 @@ import type { ChildProcess } from 'node:child_process';
 import { appendFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { freePort } from '../../../../foundation/ports/index.ts';
 import type { TestPlace } from '../place.ts';
 import { askPostgres } from './local.ts';
-import { programFolder, runProgram, startProgram, stopProgram, unusedPort } from './programs.ts';
+import { programFolder, runProgram, startProgram, stopProgram } from './programs.ts';
 
 export interface PostgresClusterOptions {
   /** Streaming replicas. A commit waits until one of them has received it. */
@@ -95,10 +96,10 @@ export class PostgresCluster implements TestPlace {
 
   static async start({ replicas, tablesFolder }: PostgresClusterOptions): Promise<PostgresCluster> {
     const folder = await programFolder();
-    const primary = new PostgresServer(path.join(tablesFolder ?? folder, 'postgres'), await unusedPort());
+    const primary = new PostgresServer(path.join(tablesFolder ?? folder, 'postgres'), await freePort());
     const others: PostgresServer[] = [];
     while (others.length < replicas) {
-      others.push(new PostgresServer(path.join(folder, `replica-${others.length}`), await unusedPort()));
+      others.push(new PostgresServer(path.join(folder, `replica-${others.length}`), await freePort()));
     }
     const cluster = new PostgresCluster(folder, primary, others);
     try {

@@ -1,14 +1,17 @@
 import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { freePort } from '../../../../foundation/ports/index.ts';
 import type { TestPlace } from '../place.ts';
-import { programFolder, startProgram, stopProgram, unusedPort } from './programs.ts';
+import { programFolder, startProgram, stopProgram } from './programs.ts';
 
 /** Starts PgBouncer in front of a database. Apart from addresses and `settings`, it keeps its defaults. */
 export async function startPgBouncer(
   databaseUrl: string,
   settings: readonly string[] = [],
 ): Promise<TestPlace> {
-  const [folder, port, url] = [await programFolder(), await unusedPort(), new URL(databaseUrl)];
+  const folder = await programFolder();
+  const port = await freePort();
+  const url = new URL(databaseUrl);
   const [config, users] = [path.join(folder, 'pgbouncer.ini'), path.join(folder, 'users.txt')];
   await writeFile(users, `"${url.username}" "${url.password || (process.env.PGPASSWORD ?? '')}"\n`);
   const lines = [

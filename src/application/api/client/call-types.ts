@@ -1,0 +1,72 @@
+import type { Arrived, InputOf, OutputOf } from '../../../foundation/schema/index.ts';
+import type { Api, DataOf, Operation } from '../contract.ts';
+import type { ApiError } from '../errors.ts';
+
+/** The options of a call that every client has. */
+export interface FetchCallOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** The timeout of the call. For a stream or a download, the timeout ends when the response begins. */
+  readonly timeoutMs?: number | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** For `idempotencyKey: 'header'`. The default is a new random key for each call. */
+  readonly idempotencyKey?: string | undefined;
+  /** The cursor of the item after which a stream begins. */
+  readonly after?: string | number | undefined;
+  /** The body of an upload, whose type is that of the Blob; or the raw body of an operation without input. */
+  readonly file?: Blob | undefined;
+}
+
+/**
+ * The union of the failures that an operation declares.
+ *
+ * @example
+ * const explain = (error: ErrorOf<typeof Payments.operations.charge>) => `At most ${error.data.limit}`;
+ */
+export type ErrorOf<Op extends Operation> = {
+  [Reason in keyof Op['errors'] & string]: ApiError<Reason, Arrived<DataOf<Op['errors'][Reason]>>>;
+}[keyof Op['errors'] & string];
+
+type ValueOf<Op extends Operation> = Op extends { readonly download: object }
+  ? Response | (Op extends { readonly output: object } ? Arrived<Op['output']> : never)
+  : Arrived<Op['output']>;
+
+export type Result<Op extends Operation> =
+  | { readonly ok: true; readonly value: ValueOf<Op>; readonly error?: undefined }
+  | { readonly ok: false; readonly error: ErrorOf<Op> };
+
+type Texts<Fields> = { readonly [Name in keyof Fields]: string };
+
+/** A successful response, or a redirect. */
+export interface Responded<Op extends Operation> {
+  readonly status: number;
+  /** The response headers, with lower-case names. */
+  readonly headers: Readonly<Record<string, string | readonly string[] | undefined>> &
+    (Op extends { readonly responseHeaders: infer S } ? Texts<OutputOf<S>> : unknown);
+  readonly value: ValueOf<Op>;
+}
+
+type OptionsOf<Op extends Operation, Options> = (Op extends { readonly headers: infer S }
+  ? Omit<Options, 'headers'> & {
+      readonly headers?: Partial<InputOf<S>> & Readonly<Record<string, unknown>>;
+    }
+  : Options) &
+  (Op extends { readonly upload: object } ? { readonly file: Blob } : unknown);
+
+type Arguments<Op extends Operation, Options> = Op extends { readonly upload: object }
+  ? [input: InputOf<Op['input']>, options: OptionsOf<Op, Options>]
+  : [input: InputOf<Op['input']>, options?: OptionsOf<Op, Options>];
+
+export interface Call<Op extends Operation, Options> {
+  /** Rejects with an `ApiError` for a declared failure, and with a `HoldfastError` for any other. */
+  (...given: Arguments<Op, Options>): Promise<ValueOf<Op>>;
+  /** The same call, but a declared failure is returned, with its type. */
+  result(...given: Arguments<Op, Options>): Promise<Result<Op>>;
+  /** The same call, but it also returns the status and the headers. */
+  response(...given: Arguments<Op, Options>): Promise<Responded<Op>>;
+}
+
+export type ClientOf<A extends Api, Options> = {
+  readonly [Name in keyof A['operations']]: A['operations'][Name] extends { readonly stream: infer Item }
+    ? (...given: Arguments<A['operations'][Name], Options>) => AsyncGenerator<Arrived<Item>, void>
+    : Call<A['operations'][Name], Options>;
+};

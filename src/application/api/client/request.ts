@@ -1,0 +1,111 @@
+import {
+  describeProblems,
+  type FieldProblem,
+  type Schema,
+  toJson,
+} from '../../../foundation/schema/index.ts';
+import { type Binding, reservedPaths } from '../contract.ts';
+import { InvalidInput } from '../errors.ts';
+import { exactParameter, textOf } from '../url.ts';
+
+interface Encoded {
+  /** The path with its query. */
+  readonly path: string;
+  readonly json?: unknown;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/**
+ * Decides whether a value survives transport. The browser's version is smaller, and errs on the safe side.
+ */
+export interface Judge {
+  /** Whether `json` may stand for an input that JSON cannot represent in full. */
+  acceptsLossy?(schema: Schema, input: unknown, json: unknown): Promise<boolean>;
+  /** Returns a test of whether the service reads the `texts` of a URL as the `fields` that they stand for. */
+  urlCheck(schema: Schema, isPartial: boolean): (fields: Fields, texts: Query) => boolean;
+}
+
+/**
+ * Returns a function that writes the input of an operation as a request. It rejects with `InvalidInput` if
+ * the handler would get another value.
+ */
+export function requestWriter(
+  binding: Binding,
+  bindings: readonly Binding[],
+  judge: Judge,
+): (input: unknown) => Encoded | Promise<Encoded> {
+  const { path, params, hasBody, operation } = binding;
+  const schema = operation.input;
+  if (schema === undefined) return () => ({ path });
+  const rivals = bindings.filter((other) => other !== binding && other.method === binding.method);
+  let isClear: ReturnType<Judge['urlCheck']> | undefined;
+  const toUrl = (json: unknown): Encoded => {
+    isClear ??= judge.urlCheck(schema, hasBody);
+    const pick = (isWanted: (name: string) => boolean): Fields =>
+      Object.fromEntries(Object.entries(json ?? {}).filter(([name]) => isWanted(name)));
+    const rest = pick((name) => !params.includes(name));
+    const inUrl = pick((name) => !hasBody || params.includes(name));
+    const texts = Object.fromEntries(params.map((name) => [name, textOf(inUrl[name] ?? '')]));
+    const query: Query = hasBody ? {} : queryOf(rest);
+    if (exactParameter in query || !isClear(inUrl, { ...query, ...texts })) {
+      query[exactParameter] = JSON.stringify(inUrl);
+    }
+    return { path: fill(binding, texts, rivals) + searchOf(query), json: hasBody ? rest : undefined };
+  };
+  const write = hasBody && params.length === 0 ? (json: unknown) => ({ path, json }) : toUrl;
+  return async (input) => {
+    const { json, problems } = toJson(input, true);
+    if (problems.length > 0 && !(await judge.acceptsLossy?.(schema, input, json))) throw invalid(problems);
+    return write(json);
+  };
+}
+
+const invalid = (problems: readonly FieldProblem[]): InvalidInput =>
+  new InvalidInput(`Invalid input: ${describeProblems(problems)}`, problems);
+
+function fill(
+  { method, path: template }: Binding,
+  texts: Readonly<Record<string, string>>,
+  rivals: readonly Binding[],
+): string {
+  const names = template.split('/');
+  const refuse = (index: number, why: string): never => {
+    const field = names[index]?.slice(1) ?? '';
+    throw invalid([{ field, message: `cannot be "${texts[field]}", because ${why}` }]);
+  };
+  const segments = names.map((name, index) => {
+    if (!name.startsWith(':')) return name;
+    const text = texts[name.slice(1)] ?? '';
+    return /^\.{0,2}$/.test(text) ? refuse(index, 'it is a segment of the path') : encodeURIComponent(text);
+  });
+  const path = segments.join('/');
+  if (reservedPaths.test(path) && (method === 'GET' || segments.length > 2))
+    refuse(1, `${path} is reserved`);
+  for (const rival of rivals) {
+    const others = rival.path.split('/');
+    if (others.length !== segments.length) continue;
+    if (!others.every((other, index) => other.startsWith(':') || other === segments[index])) continue;
+    // A router prefers a fixed segment to a parameter, from left to right.
+    const index = others.findIndex((other, at) => other.startsWith(':') !== names[at]?.startsWith(':'));
+    if (names[index]?.startsWith(':')) refuse(index, `${path} is the route of ${rival.name}`);
+  }
+  return path;
+}
+
+type Query = Record<string, string | readonly string[]>;
+
+function queryOf(fields: Fields): Query {
+  const entries = Object.entries(fields).flatMap(([name, value]) => {
+    const texts = [value].flat().map(textOf);
+    return texts.length === 0 ? [] : [[textOf(name), texts.length === 1 ? texts[0] : texts]];
+  });
+  return Object.fromEntries(entries);
+}
+
+const searchOf = (query: Query): string => {
+  const pairs = Object.entries(query).flatMap(([name, texts]) =>
+    [texts].flat().map((text) => [name, text]),
+  );
+  return pairs.length === 0 ? '' : `?${new URLSearchParams(pairs as [string, string][])}`;
+};

@@ -1,4 +1,0 @@
-import { newSqlite } from '../../storage/database/testing/index.ts';
-import { eventsAcceptance } from './testing/events-acceptance.ts';
-
-eventsAcceptance(newSqlite);

@@ -1,4 +1,0 @@
-import { newSqlite } from '../../storage/database/testing/index.ts';
-import { idempotencyAcceptance } from './testing/acceptance.ts';
-
-idempotencyAcceptance(newSqlite);

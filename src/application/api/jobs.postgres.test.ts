@@ -1,8 +1,0 @@
-import { newPostgres } from '../../storage/database/testing/postgres/index.ts';
-import { jobsAcceptance } from './testing/jobs-acceptance.ts';
-import { recoveryAcceptance } from './testing/recovery-acceptance.ts';
-import { schedulesAcceptance } from './testing/schedules-acceptance.ts';
-
-jobsAcceptance(newPostgres);
-schedulesAcceptance(newPostgres);
-recoveryAcceptance(newPostgres);

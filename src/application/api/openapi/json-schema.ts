@@ -1,0 +1,71 @@
+import type { StandardJSONSchemaV1 } from '@standard-schema/spec';
+import type { Schema } from '../../../foundation/schema/index.ts';
+
+export interface JsonSchema {
+  readonly type?: string | readonly string[];
+  readonly properties?: Readonly<Record<string, JsonSchema>>;
+  readonly required?: readonly string[];
+  readonly items?: JsonSchema;
+  readonly prefixItems?: readonly JsonSchema[];
+  readonly allOf?: readonly JsonSchema[];
+  readonly anyOf?: readonly JsonSchema[];
+  readonly oneOf?: readonly JsonSchema[];
+  readonly enum?: readonly unknown[];
+  readonly $ref?: string;
+  readonly $defs?: Readonly<Record<string, JsonSchema>>;
+  readonly [keyword: string]: unknown;
+}
+
+/** What JSON Schema cannot express is described as any value, and a `Date` as the text it becomes. */
+const libraryOptions = {
+  errorMode: 'ignore',
+  unrepresentable: 'any',
+  override({ zodSchema, jsonSchema }: { zodSchema?: { type?: string }; jsonSchema: object }): void {
+    if (zodSchema?.type === 'date') Object.assign(jsonSchema, { type: 'string', format: 'date-time' });
+  },
+  overrideSchema: ({ valibotSchema }: { valibotSchema?: { type?: string } }): JsonSchema | undefined =>
+    valibotSchema?.type === 'date' ? { type: 'string', format: 'date-time' } : undefined,
+};
+
+/** Returns undefined if the schema does not implement Standard JSON Schema. */
+export function jsonSchemaOf(schema: Schema, side: 'input' | 'output'): JsonSchema | undefined {
+  const { jsonSchema } = schema['~standard'] as Partial<StandardJSONSchemaV1.Props>;
+  return jsonSchema?.[side]({ target: 'draft-2020-12', libraryOptions });
+}
+
+/** Follows a reference to one of the definitions of `root`. */
+export function resolve(schema: JsonSchema, root: JsonSchema): JsonSchema {
+  return root.$defs?.[schema.$ref?.replace(/^#\/(\$defs|components\/schemas)\//, '') ?? ''] ?? schema;
+}
+
+/** The alternatives of a schema: its unions flattened, and the objects of an intersection merged. */
+export function choicesOf(
+  schema: JsonSchema,
+  root: JsonSchema,
+  outer: readonly JsonSchema[] = [],
+): JsonSchema[] {
+  const own = schema.$ref === '#' ? root : resolve(schema, root);
+  if (outer.includes(own)) return [];
+  const inner = (each: JsonSchema): JsonSchema[] => choicesOf(each, root, [...outer, own]);
+  const merge = (left: JsonSchema, right: JsonSchema): JsonSchema => ({
+    ...left,
+    ...right,
+    properties: { ...left.properties, ...right.properties },
+    required: [...new Set([...(left.required ?? []), ...(right.required ?? [])])],
+  });
+  return (own.allOf ?? []).reduce<JsonSchema[]>(
+    (choices, part) => choices.flatMap((left) => inner(part).map((right) => merge(left, right))),
+    (own.anyOf ?? own.oneOf)?.flatMap(inner) ?? [own],
+  );
+}
+
+/** The JSON types that a schema accepts; `any` if it does not say. */
+export function typesOf(schema: JsonSchema, root: JsonSchema): string[] {
+  return choicesOf(schema, root).flatMap((choice) => {
+    const values = 'const' in choice ? [choice.const] : choice.enum;
+    return choice.type ?? values?.map((each) => (each === null ? 'null' : typeof each)) ?? 'any';
+  });
+}
+
+export const listOf = (schema: JsonSchema, root: JsonSchema): JsonSchema | undefined =>
+  choicesOf(schema, root).find(({ type }) => type === 'array');

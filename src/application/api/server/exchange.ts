@@ -1,0 +1,123 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import { parseCookie, type SerializeOptions, stringifySetCookie } from 'cookie';
+import { callerOf } from '../../../foundation/tls/index.ts';
+import type { EndpointHeaders, EndpointRequest } from '../../service/index.ts';
+import { isRedirect, type Operation } from '../contract.ts';
+
+/** What a handler may know of a request besides its input. */
+export interface OperationRequest {
+  readonly method: string;
+  /** The request headers, with lower-case names. */
+  readonly headers: IncomingHttpHeaders;
+  readonly cookies: Readonly<Record<string, string | undefined>>;
+  /** Under service identity, the service that sent the request: `gateway` for a client's request. */
+  readonly caller?: string | undefined;
+  /** The connection's addresses, as for `gateways.clientOf(request)`. A typed call over a link has none. */
+  readonly socket: {
+    readonly remoteAddress: string | undefined;
+    readonly localAddress?: string | undefined;
+    readonly localPort?: number | undefined;
+  };
+  /** The body's bytes, if the operation has `rawBody`. */
+  readonly rawBody?: Buffer | undefined;
+}
+
+/** What `authenticate` gets. */
+export interface AuthenticationRequest extends OperationRequest {
+  /** The operation's entry in the contract. */
+  readonly operation: Operation & { readonly name: string };
+}
+
+/** `maxAge` is in seconds. The defaults: `httpOnly`, `sameSite: 'lax'`, `path: '/'`, `secure` on HTTPS. */
+export type CookieOptions = Omit<SerializeOptions, 'encode'>;
+
+/** What middleware may add to a response. It is sent with a success and with a declared failure. */
+export interface ResponseHeaders {
+  header(name: string, value: string | number | boolean): void;
+  cookie(name: string, value: string, options?: CookieOptions): void;
+  /** Give the `path` and `domain` that the cookie was set with. */
+  clearCookie(name: string, options?: CookieOptions): void;
+}
+
+/** What a handler may set of its response. */
+export interface OperationResponse<Status = number> extends ResponseHeaders {
+  /** Chooses one of the statuses that the operation declares. */
+  status(status: Status): void;
+  /** Sets `Location`, and by default the first redirect status that the operation declares. */
+  redirect(location: string, status?: Status): void;
+}
+
+const noCookies = {};
+
+export function requestOf(method: string, { headers, socket }: EndpointRequest): OperationRequest {
+  const cookies = headers.cookie === undefined ? noCookies : parseCookie(headers.cookie);
+  const { remoteAddress, localAddress, localPort } = socket ?? {};
+  return {
+    method,
+    headers,
+    cookies,
+    caller: callerOf({ socket }),
+    socket: { remoteAddress, localAddress, localPort },
+  };
+}
+
+/** Headers that the server writes itself. */
+const reservedHeaders =
+  /^(content-(length|type|encoding)|transfer-encoding|trailer|connection|x-holdfast-.*)$/;
+
+/** Collects the status and headers of a response. A mistake throws, which is a server error. */
+export class ResponseBuilder implements OperationResponse {
+  chosenStatus: number | undefined;
+  /** The header values as they were given, for validation against the schema. */
+  given: Record<string, unknown> | undefined;
+  headers: Record<string, string | string[]> | undefined;
+  readonly #statuses: readonly number[];
+  readonly #request: OperationRequest;
+
+  constructor(statuses: readonly number[], request: OperationRequest) {
+    this.#statuses = statuses;
+    this.#request = request;
+  }
+
+  status(status: number): void {
+    if (!this.#statuses.includes(status)) {
+      throw new TypeError(`The operation does not declare the status ${status}: add it to its "status".`);
+    }
+    this.chosenStatus = status;
+  }
+
+  redirect(location: string, status = this.#statuses.find(isRedirect) ?? 302): void {
+    this.status(status);
+    this.header('location', location);
+  }
+
+  header(name: string, value: string | number | boolean): void {
+    const key = name.toLowerCase();
+    const text = key === 'location' ? String(value).replace(/[^!-~]+/gu, encodeURI) : String(value);
+    if (!/^[\w!#$%&'*+.^`|~-]+$/.test(key) || reservedHeaders.test(key) || !/^[\t -~]*$/.test(text)) {
+      throw new TypeError(`The header ${JSON.stringify(name)} is reserved, or is not printable ASCII.`);
+    }
+    this.headers ??= {};
+    this.headers[key] = key === 'set-cookie' ? [...(this.headers[key] ?? []), text] : text;
+    this.given = { ...this.given, [key]: value };
+  }
+
+  cookie(name: string, value: string, options: CookieOptions = {}): void {
+    const secure =
+      this.#request.headers['x-forwarded-proto'] === 'https' ||
+      options.sameSite === 'none' ||
+      /^__(Host|Secure)-/.test(name);
+    const defaults = { httpOnly: true, sameSite: 'lax', path: '/', secure } as const;
+    this.header('set-cookie', stringifySetCookie({ ...defaults, ...options, name, value }));
+  }
+
+  clearCookie(name: string, options?: CookieOptions): void {
+    this.cookie(name, '', { ...options, maxAge: 0 });
+  }
+}
+
+/** The later headers win, except that all cookies are kept. */
+export function mergeHeaders(earlier: EndpointHeaders = {}, later: EndpointHeaders = {}): EndpointHeaders {
+  const cookies = [earlier, later].flatMap((each) => each['set-cookie'] ?? []);
+  return { ...earlier, ...later, ...(cookies.length > 0 && { 'set-cookie': cookies }) };
+}

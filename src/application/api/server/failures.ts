@@ -1,0 +1,42 @@
+import { describeProblems, encodeOutput, type Schema } from '../../../foundation/schema/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { EndpointResponse } from '../../service/index.ts';
+import { type Binding, dataOf } from '../contract.ts';
+import { type ApiError, InvalidInput, meaningOf, schemasOfReceived } from '../errors.ts';
+import type { ErrorEnvelope } from '../wire.ts';
+
+export const failure = (status: number, error: ErrorEnvelope['error']): EndpointResponse => ({
+  status,
+  body: { error },
+});
+
+/** An `ApiError`, or the error of a saga that was aborted by one. */
+export const hasReason = (error: unknown): error is HoldfastError & Pick<ApiError, 'reason' | 'data'> =>
+  error instanceof HoldfastError && typeof (error as ApiError).reason === 'string';
+
+/** Returns the response for a failure that the operation declares, and throws any other. */
+export async function declaredFailure(binding: Binding, error: unknown): Promise<EndpointResponse> {
+  const { name, operation } = binding;
+  if (hasReason(error) && Object.hasOwn(operation.errors ?? {}, error.reason)) {
+    const { message, reason } = error;
+    const schema = dataOf(operation, reason);
+    // A failure that is passed on has been through its schema, whose transforms must not run again.
+    const unchecked = schemasOfReceived.get(error) === schema ? undefined : schema;
+    const data = schema && (await checked(unchecked, error.data, `The data of ${name}'s error ${reason}`));
+    const { status, code } = meaningOf(operation, reason);
+    return failure(status, { code, message, reason, data });
+  }
+  const isUpstream401 =
+    error instanceof HoldfastError && error.answered && error.code === 'unauthenticated';
+  if (!(error instanceof InvalidInput || isUpstream401)) throw error;
+  // This operation's caller is not at fault, so it must not get the 400 or 401 of a downstream call.
+  throw new Error(`A call made by ${name} was rejected`, { cause: error });
+}
+
+/** A handler that breaks its contract is a server error. The details go to the log, not to the caller. */
+export async function checked(schema: Schema | undefined, value: unknown, what: string): Promise<unknown> {
+  const result = await encodeOutput(schema, value);
+  if (result.problems === undefined) return result.value;
+  const text = `${what} does not match its schema, or cannot be sent: ${describeProblems(result.problems)}`;
+  throw new Error(text);
+}

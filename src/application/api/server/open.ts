@@ -1,0 +1,124 @@
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { type AnyEventOptions, openEvents, usesEvents } from '../../events/index.ts';
+import { type AnyJobOptions, openJobs, usesJobs } from '../../jobs/index.ts';
+import type { Endpoint, ServiceContext } from '../../service/index.ts';
+import type { Action, TransactionDefinitions } from '../../transactions/index.ts';
+import { createClient, type Send } from '../client/client.ts';
+import { type Api, type Binding, hasOwnBody } from '../contract.ts';
+import { limits } from '../limits.ts';
+import type { AuthenticationRequest, OperationRequest } from './exchange.ts';
+import { listing } from './listing.ts';
+import { Notifier } from './notifications.ts';
+import { type AnyHandler, endpointOf, type OperationParts } from './operation.ts';
+import { openUsers } from './users.ts';
+
+/** The options of `implement` without their types. */
+export interface OpenOptions
+  extends AnyEventOptions,
+    AnyJobOptions,
+    Pick<OperationParts, 'authorize' | 'middleware' | 'errorBody'> {
+  start?(scope: object): unknown;
+  stop?(state: unknown): unknown;
+  authenticate?(request: AuthenticationRequest, scope: object): unknown;
+  actions?(scope: object): Record<string, Action>;
+  readonly handlers: Readonly<Record<string, AnyHandler>>;
+  readonly uses?: Readonly<Record<string, Api>> | undefined;
+  readonly idempotencyRetentionMs?: number | undefined;
+  readonly sagas?: TransactionDefinitions | undefined;
+  readonly sagaRetentionMs?: number | undefined;
+}
+
+/** A typed service that is running, but not yet attached to a server. */
+export interface OpenedService {
+  readonly endpoints: readonly Endpoint[];
+  /** The service's context with its clients. */
+  readonly scope: ServiceContext;
+  close(): Promise<void>;
+}
+
+export async function openService(
+  api: Api,
+  options: OpenOptions,
+  context: ServiceContext,
+): Promise<OpenedService> {
+  const { name, bindings } = api;
+  const { handlers, idempotencyRetentionMs = limits.idempotencyRetentionMs } = options;
+  const clients = clientsOf(name, options, context);
+  const scope = Object.assign(Object.create(context), context, clients);
+  const transactions = (options.sagas || options.actions) && (await import('../../transactions/index.ts'));
+  const participant = options.actions && (await transactions?.prepareParticipant(context));
+  if (participant) Object.assign(scope, { guard: participant.guard }, clients);
+  const state = await options.start?.(scope);
+  const notifier = new Notifier(context);
+  Object.assign(scope, { state, notifications: notifier.notifications }, clients);
+  const closers: (() => unknown)[] = [];
+  const close = async (): Promise<void> => {
+    // Consumers and sagas use the state until they have ended.
+    await Promise.all(closers.splice(0).map((closer) => closer())).finally(() => options.stop?.(state));
+  };
+  const owned = <Part extends { close(): unknown }>(part: Part): Part => {
+    closers.push(() => part.close());
+    return part;
+  };
+  try {
+    owned(notifier);
+    const retentionMs = options.sagaRetentionMs;
+    const sagas =
+      options.sagas &&
+      transactions &&
+      owned(await transactions.prepareCoordinator(scope, options.sagas, { retentionMs }));
+    scope.sagas = sagas?.clients;
+    const jobs = usesJobs(options) ? owned(await openJobs(options, scope)) : undefined;
+    const events = usesEvents(options) ? owned(await openEvents(name, options, scope)) : undefined;
+    const hasAuth = bindings.some(({ auth }) => auth !== 'none');
+    const own = options.authenticate && authenticator(options, scope);
+    const users = hasAuth ? owned(await openUsers(name, context, own)) : undefined;
+    const keys = hasIdempotencyKeys(api) ? await import('../idempotency/idempotency.ts') : undefined;
+    const store = keys && owned(await keys.IdempotencyStore.open(name, context, idempotencyRetentionMs));
+    const needsTransfers = bindings.some(({ operation }) => hasOwnBody(operation));
+    const files = needsTransfers ? await import('./transfers.ts') : undefined;
+    const transfers = files && owned(new files.Transfers(context));
+    const parts = { ...options, api, context, scope, clients, users, store, notifier, transfers };
+    const endpoints = bindings.map((each) => endpointOf(each, handlers[each.name] as AnyHandler, parts));
+    context.meter.gauge(operationCount, [], (report) => report(bindings.length));
+    // Steps may publish, so they resume only now that the outbox is open.
+    const actions = participant && owned(participant.serve(options.actions?.(scope) ?? {}));
+    sagas?.resume();
+    jobs?.start();
+    const internal = [
+      ...[events, sagas, actions, jobs].flatMap((part) => part?.endpoints ?? []),
+      listing(api, options.authenticate !== undefined),
+    ];
+    return { endpoints: [...endpoints, ...internal, notifier.endpoint], scope, close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+const authenticator =
+  (options: OpenOptions, scope: object) =>
+  (request: OperationRequest, { name, operation }: Binding): unknown =>
+    options.authenticate?.({ ...request, operation: { ...operation, name } }, scope);
+
+function clientsOf(name: string, { uses = {} }: OpenOptions, context: ServiceContext): object {
+  const call: Send = (service, request) => context.calls.request(service, request);
+  const fetch: ServiceContext['calls']['fetch'] = (input, init) => context.calls.fetch(input, init);
+  const clients = Object.entries(uses).map(([alias, used]) => {
+    if (alias in context || ['user', 'fail', 'tx', 'sagas'].includes(alias)) {
+      const text = `uses.${alias} of ${name} would hide the context's own ${alias}: choose another name.`;
+      throw new HoldfastError('invalid_argument', text);
+    }
+    return [alias, createClient(used, call, context.env.clusterKey, fetch)];
+  });
+  return Object.fromEntries(clients);
+}
+
+const operationCount = {
+  name: 'holdfast.api.operations',
+  unit: '{operation}',
+  description: 'Operations in the contract.',
+};
+
+const hasIdempotencyKeys = ({ bindings }: Api): boolean =>
+  bindings.some(({ operation }) => operation.idempotencyKey !== undefined);

@@ -1,0 +1,223 @@
+import { describeProblems } from '../../../foundation/schema/index.ts';
+import { HoldfastError, must } from '../../../foundation/std/index.ts';
+import {
+  type Endpoint,
+  type EndpointRequest,
+  type EndpointResponse,
+  everyService,
+  type ServiceContext,
+  wantsEnvelope,
+} from '../../service/index.ts';
+import { type Api, type Binding, hasOwnBody, statusesOf } from '../contract.ts';
+import { ApiError, meaningOf } from '../errors.ts';
+import type { IdempotencyStore } from '../idempotency/idempotency.ts';
+import type { AnyUser, ApiErrorResponse, ErrorEnvelope } from '../wire.ts';
+import { mergeHeaders, type OperationRequest, ResponseBuilder, requestOf } from './exchange.ts';
+import { checked, declaredFailure, failure } from './failures.ts';
+import { requestReader, type ValidRequest } from './input.ts';
+import type { Notifier } from './notifications.ts';
+import type { Transfers } from './transfers.ts';
+import { challengeOf, refuseForgery, type Users } from './users.ts';
+
+export type AnyHandler = (input: unknown, context: object) => unknown;
+export type AnyMiddleware = (context: object, next: (added?: object) => Promise<unknown>) => unknown;
+
+type AnyAuthorizer = (user: unknown, params: object) => unknown;
+
+export interface OperationParts {
+  readonly api: Api;
+  readonly context: ServiceContext;
+  /** The service's context with its state and its clients, which handlers get. */
+  readonly scope: object;
+  /** The clients of `uses`, which hide other members of the same name. */
+  readonly clients: object;
+  readonly users: Users | undefined;
+  readonly store: IdempotencyStore | undefined;
+  readonly notifier: Notifier;
+  readonly transfers: Transfers | undefined;
+  readonly authorize?: Readonly<Record<string, AnyAuthorizer | undefined>> | undefined;
+  readonly middleware?: readonly AnyMiddleware[] | undefined;
+  readonly errorBody?: ((error: ApiErrorResponse) => unknown) | undefined;
+}
+
+/** A request that has been authenticated and validated. */
+interface Admitted extends ValidRequest {
+  readonly raw: EndpointRequest;
+  readonly user: AnyUser | undefined;
+  /** The headers that middleware sets. */
+  readonly outer?: ResponseBuilder;
+}
+
+/** Wraps a handler with authentication, authorization, validation, middleware and deduplication, in order. */
+export function endpointOf(binding: Binding, handler: AnyHandler, parts: OperationParts): Endpoint {
+  const { method, path, isPublic, hasBody, operation } = binding;
+  const { upload, rawBody, input } = operation;
+  const served = new ServedOperation(binding, handler, parts);
+  return {
+    method,
+    path,
+    isInternal: !isPublic,
+    callers: { names: operation.callers ?? everyService, option: `the callers of ${binding.name}` },
+    needsHttp: hasOwnBody(operation),
+    readsBody: upload !== undefined || (rawBody === true && !(input && hasBody)),
+    ignoresBody: operation.ignoresBody === true,
+    handle: (request) => served.handle(request),
+  };
+}
+
+class ServedOperation {
+  readonly #binding: Binding;
+  readonly #handler: AnyHandler;
+  readonly #parts: OperationParts;
+  readonly #statuses: readonly number[];
+  readonly #read: ReturnType<typeof requestReader>;
+  #template: object | undefined;
+
+  constructor(binding: Binding, handler: AnyHandler, parts: OperationParts) {
+    this.#binding = binding;
+    this.#handler = handler;
+    this.#parts = parts;
+    this.#statuses = statusesOf(binding.operation);
+    this.#read = requestReader(binding);
+  }
+
+  handle(raw: EndpointRequest): Promise<EndpointResponse> {
+    const { errorBody } = this.#parts;
+    if (errorBody === undefined || wantsEnvelope(raw.headers)) return this.#respond(raw);
+    return this.#respond(raw).then((response) => this.#formatted(response, errorBody));
+  }
+
+  #formatted(
+    response: EndpointResponse,
+    errorBody: (error: ApiErrorResponse) => unknown,
+  ): EndpointResponse {
+    const { status, headers, body } = response;
+    if (status < 400) return response;
+    const error = {
+      status,
+      operation: this.#binding.name,
+      ...(body as ErrorEnvelope).error,
+    } as ApiErrorResponse;
+    return { status, headers: { vary: 'accept', ...headers }, body: errorBody(error) };
+  }
+
+  async #respond(raw: EndpointRequest): Promise<EndpointResponse> {
+    const { name, method, auth, operation } = this.#binding;
+    const { api, users, transfers, authorize = {} } = this.#parts;
+    let request = requestOf(method, raw);
+    refuseForgery(api, operation, request, users);
+    if (operation.rawBody)
+      request = { ...request, rawBody: await must(transfers, 'transfers').rawBody(raw) };
+    const user =
+      auth === 'none' ? undefined : await must(users, 'users').identify(request, this.#binding, raw);
+    if (user === undefined && auth === 'required') return challengeOf(api, must(users, 'users'));
+    if (Object.hasOwn(authorize, name) && (await authorize[name]?.(user, raw.params)) !== true)
+      throw new HoldfastError('permission_denied', 'You are not allowed to do that.');
+    const valid = await this.#read(raw, request);
+    if (valid.problems !== undefined) {
+      const message = `Invalid input: ${describeProblems(valid.problems)}`;
+      const status = operation.invalidStatus ?? api.invalidStatus ?? 400;
+      return failure(status, { code: 'invalid_argument', message, fields: valid.problems });
+    }
+    const admitted = { ...valid, raw, user };
+    return this.#parts.middleware?.length ? this.#wrapped(admitted) : this.#execute(admitted, undefined);
+  }
+
+  async #wrapped(admitted: Admitted): Promise<EndpointResponse> {
+    const { middleware = [] } = this.#parts;
+    const { name, operation } = this.#binding;
+    const response = new ResponseBuilder([], admitted.request);
+    const own = { response, input: admitted.input, operation: { ...operation, name } };
+    const enter = async (index: number, added: object): Promise<EndpointResponse> => {
+      const wrap = middleware[index];
+      if (wrap === undefined) return this.#execute({ ...admitted, outer: response }, added);
+      let outcome: EndpointResponse | undefined;
+      let isEntered = false;
+      const next = async (more?: object): Promise<EndpointResponse> => {
+        if (isEntered) throw new TypeError('Middleware must call next() only once.');
+        isEntered = true;
+        outcome = await enter(index + 1, { ...added, ...more });
+        return outcome;
+      };
+      const returned = await wrap(this.#contextOf(admitted, added, own), next);
+      if (outcome !== undefined && returned === outcome) return outcome;
+      throw new TypeError('Middleware must return what next() returns, or throw.');
+    };
+    const outcome = await enter(0, {}).catch((error: unknown) => declaredFailure(this.#binding, error));
+    return { ...outcome, headers: mergeHeaders(response.headers, outcome.headers) };
+  }
+
+  async #execute(admitted: Admitted, added: object | undefined): Promise<EndpointResponse> {
+    const { name, operation } = this.#binding;
+    let response: ResponseBuilder | undefined;
+    const run = (own?: object): Promise<EndpointResponse> => {
+      // A transaction that runs again starts from an empty response.
+      response = new ResponseBuilder(this.#statuses, admitted.request);
+      return this.#run(admitted, this.#contextOf(admitted, added, { ...own, response }), response);
+    };
+    const failed = async (error: unknown): Promise<EndpointResponse> => {
+      return { ...(await declaredFailure(this.#binding, error)), headers: response?.headers };
+    };
+    if (operation.idempotencyKey === undefined) return run().catch(failed);
+    const { store, notifier } = this.#parts;
+    const { input, sent, user, request } = admitted;
+    const held = notifier.held();
+    const work = (own: object) => run({ ...own, notifications: held.notifications });
+    // Without an input, only the raw body tells two requests apart.
+    const bytes = operation.input === undefined ? request.rawBody?.toString('base64') : undefined;
+    const keyed = { operation: name, user: user && String(user.id), input: bytes ? [sent, bytes] : sent };
+    const keys = must(store, 'a store of idempotency keys');
+    return (
+      operation.idempotencyKey === 'header'
+        ? keys.byHeader({ ...keyed, key: request.headers['idempotency-key'] }, work, failed)
+        : keys.byInput({ ...keyed, key: operation.idempotencyKey(input as never) }, work, failed)
+    ).finally(held.release);
+  }
+
+  async #run(admitted: Admitted, context: object, response: ResponseBuilder): Promise<EndpointResponse> {
+    const { name, operation } = this.#binding;
+    const { output, responseHeaders } = operation;
+    const invoke = (own?: object) =>
+      this.#handler(admitted.input, own ? Object.assign(context, own, this.#parts.clients) : context);
+    const { value, content, headers } = hasOwnBody(operation)
+      ? await must(this.#parts.transfers, 'transfers').run(this.#binding, admitted.raw, invoke)
+      : { value: await invoke(), content: undefined, headers: undefined };
+    const hasOutput = output && content === undefined;
+    const body = hasOutput ? await checked(output, value, `The output of ${name}`) : undefined;
+    if (responseHeaders) {
+      const given = { ...admitted.outer?.given, ...response.given };
+      await checked(responseHeaders, given, `The set of headers of ${name}`);
+    }
+    const status = hasOutput && body === undefined ? 204 : (response.chosenStatus ?? this.#statuses[0]);
+    const all = headers ? mergeHeaders(headers, response.headers) : response.headers;
+    return { status: status as number, body, headers: all, content };
+  }
+
+  #contextOf(
+    admitted: { user: unknown; request: OperationRequest },
+    added: object | undefined,
+    own: object,
+  ): object {
+    const { scope, clients } = this.#parts;
+    const { user, request } = admitted;
+    // Cloning an object that has all the members is several times faster than adding them one by one.
+    this.#template ??= {
+      ...scope,
+      user: undefined,
+      request: undefined,
+      response: undefined,
+      fail: this.#fail,
+    };
+    const made = Object.assign({ ...this.#template }, { user, request }, added, own, clients);
+    return 'database' in made ? made : Object.defineProperty(made, 'database', this.#noDatabase);
+  }
+
+  /**
+   * Without a database, the context's getter throws a clear error. One shared getter gives all contexts the
+   * same object shape.
+   */
+  readonly #noDatabase = { get: (): unknown => this.#parts.context.database };
+
+  readonly #fail = (reason: string, data: unknown, message?: string): ApiError =>
+    new ApiError(reason, data, message, meaningOf(this.#binding.operation, reason).code);
+}

@@ -1,0 +1,86 @@
+import { AssertionFailure } from '../../../foundation/std/index.ts';
+import { defaultErrorBody, type ServiceContext, toErrorResponse } from '../../service/index.ts';
+import type { Binding } from '../contract.ts';
+import { streamLimits } from '../limits.ts';
+import { checked, declaredFailure } from './failures.ts';
+
+export const streamHeaders = {
+  'content-type': 'text/event-stream; charset=utf-8',
+  'cache-control': 'no-store',
+  'x-accel-buffering': 'no',
+};
+
+const silence = Symbol('silence');
+
+/**
+ * Writes a handler's items as server-sent events. An item is an unnamed event whose id is its cursor. The
+ * last event is `end`, or `failure` with an error's body; a stream with neither has broken off. The handler
+ * is asked for an item only when the previous one has been taken, and is stopped when `signal` is aborted.
+ *
+ * Rejects if the handler fails at once, so that the response can have the failure's status.
+ */
+export async function writeStream(
+  binding: Binding,
+  iterator: AsyncIterator<unknown>,
+  stop: () => void,
+  signal: AbortSignal,
+  { host: { clock }, log }: ServiceContext,
+): Promise<AsyncIterable<string>> {
+  const { name, path, operation } = binding;
+  signal.addEventListener('abort', stop);
+  let next: Promise<IteratorResult<unknown>> | undefined;
+  let settled: ((result: Promise<IteratorResult<unknown>> | typeof silence) => void) | undefined;
+  let isReady = false;
+  signal.addEventListener('abort', () => settled?.(silence));
+  // Unlike Promise.race, this adds nothing to a promise that stays pending through many heartbeats.
+  const within = (waitMs: number): Promise<IteratorResult<unknown> | typeof silence> => {
+    if (next === undefined) {
+      const pending = iterator.next();
+      const ready = (): void => {
+        isReady = true;
+        settled?.(pending);
+      };
+      [next, isReady] = [pending, false];
+      pending.then(ready, ready);
+    }
+    if (isReady) return next;
+    const { promise, resolve } = Promise.withResolvers<IteratorResult<unknown> | typeof silence>();
+    settled = resolve;
+    const timer = clock.setTimer(waitMs, () => resolve(silence));
+    return promise.finally(() => timer.cancel());
+  };
+  if (!signal.aborted) await within(streamLimits.firstItemMs);
+  return (async function* (): AsyncGenerator<string, void> {
+    try {
+      yield ': open\n\n';
+      while (!signal.aborted) {
+        const result = await within(streamLimits.heartbeatMs);
+        if (signal.aborted) return;
+        if (result === silence) {
+          yield ': alive\n\n';
+          continue;
+        }
+        if (result.done) {
+          yield 'event: end\ndata: null\n\n';
+          return;
+        }
+        next = undefined;
+        const item = (await checked(operation.stream, result.value, `An item of ${name}`)) ?? null;
+        const id = operation.cursor && `id: ${encodeURIComponent(operation.cursor(item as never))}\n`;
+        yield `${id ?? ''}data: ${JSON.stringify(item)}\n\n`;
+      }
+    } catch (thrown) {
+      if (signal.aborted) return;
+      const { body } = await declaredFailure(binding, thrown).catch((error: unknown) => {
+        // A bug ends the process, as it does in any other handler.
+        if (error instanceof AssertionFailure) queueMicrotask(() => Promise.reject(error));
+        const response = toErrorResponse(error);
+        if (response.status >= 500) log.error({ endpoint: path, status: 'error', error });
+        return { body: defaultErrorBody(response) };
+      });
+      yield `event: failure\ndata: ${JSON.stringify(body)}\n\n`;
+    } finally {
+      stop();
+    }
+  })();
+}

@@ -1,0 +1,135 @@
+import { cookiesAllowedHeader, HoldfastError } from '../../../foundation/std/index.ts';
+import {
+  callerCheck,
+  type EndpointRequest,
+  type EndpointResponse,
+  isCrossSiteWrite,
+  keyCheck,
+  type ServiceContext,
+} from '../../service/index.ts';
+import type { Api, Binding, Operation } from '../contract.ts';
+import { type AnyUser, type User, userHeader } from '../wire.ts';
+import type { OperationRequest } from './exchange.ts';
+import { failure } from './failures.ts';
+
+export interface Users {
+  /** Whether the service has its own `authenticate`. */
+  readonly isOwn: boolean;
+  /** Returns undefined for an anonymous request, and rejects with `unauthenticated` for a forged one. */
+  identify(request: OperationRequest, binding: Binding, raw: EndpointRequest): Promise<AnyUser | undefined>;
+  close(): void;
+}
+
+export type Authenticate = (request: OperationRequest, binding: Binding) => unknown;
+
+/**
+ * Identifies a caller by the user that a service with the cluster key passes on; otherwise by `authenticate`,
+ * or without that by a gateway's signature.
+ */
+export async function openUsers(
+  service: string,
+  context: ServiceContext,
+  authenticate: Authenticate | undefined,
+): Promise<Users> {
+  const { clusterKey } = context.env;
+  const hasKey = keyCheck(clusterKey);
+  const checkCaller = callerCheck(context.allowed?.users, 'allow.users, who may pass on a user');
+  const users = authenticate ? ownUsers(authenticate) : await gatewayUsers(service, context);
+  return {
+    ...users,
+    async identify(request, binding, raw) {
+      const named = request.headers[userHeader];
+      if (named === undefined) return users.identify(request, binding, raw);
+      if (clusterKey !== undefined && hasKey(request.headers)) {
+        checkCaller(raw);
+        return decodeUser(String(named), users.isOwn);
+      }
+      const text = 'A call on behalf of a user needs the cluster key: set CLUSTER_KEY for both services.';
+      throw new HoldfastError('unauthenticated', text);
+    },
+  };
+}
+
+const isUser = (value: unknown): value is AnyUser => {
+  const { id } = Object(value) as Partial<AnyUser>;
+  return typeof id === 'string' || Number.isFinite(id);
+};
+
+function ownUsers(authenticate: Authenticate): Users {
+  return {
+    isOwn: true,
+    async identify(request, binding) {
+      const user = (await authenticate(request, binding)) ?? undefined;
+      if (user === undefined || isUser(user)) return user;
+      throw new TypeError('authenticate must return an object with an id, or undefined.');
+    },
+    close() {},
+  };
+}
+
+async function gatewayUsers(service: string, context: ServiceContext): Promise<Users> {
+  const { Credentials, Gateways } = await import('../../../network/identity/index.ts');
+  const gateways = new Gateways(context);
+  const credentials = new Credentials({ service, gateways, clock: context.host.clock });
+  return {
+    isOwn: false,
+    async identify({ headers }) {
+      const identity = await credentials.identify(headers);
+      return identity && { id: identity.user, claims: identity.claims };
+    },
+    close: gateways.close,
+  };
+}
+
+function decodeUser(text: string, isOwn: boolean): AnyUser | User {
+  try {
+    const user: unknown = JSON.parse(Buffer.from(text, 'base64url').toString());
+    if (isUser(user)) return isOwn ? user : { id: String(user.id), claims: (user as User).claims ?? {} };
+  } catch {
+    // Reported below.
+  }
+  throw new HoldfastError('invalid_argument', `${userHeader} must be {"id":"..."} in base64url.`);
+}
+
+const schemesOf = ({ credentials = [] }: Api): string[] =>
+  [credentials].flat().flatMap((each) => ('scheme' in each && each.scheme) || []);
+
+const isBasic = (scheme: string | undefined): boolean => /^basic\b/i.test(scheme ?? '');
+
+/** The response to an anonymous request for an operation that needs a user. */
+export function challengeOf(api: Api, { isOwn }: Users): EndpointResponse {
+  const message = isOwn
+    ? 'The credentials are missing or not valid: sign in.'
+    : 'Sign in, and send the token through the gateway.';
+  // RFC 7617 requires the realm.
+  const schemes = schemesOf(api).map((each) => (isBasic(each) ? `${each} realm="${api.name}"` : each));
+  const headers = schemes.length === 0 ? undefined : { 'www-authenticate': schemes.join(', ') };
+  return { ...failure(401, { code: 'unauthenticated', message }), headers };
+}
+
+/**
+ * Guards against cross-site request forgery: throws `permission_denied` if a page of another origin makes a
+ * browser change state where cookies are credentials. If the contract has a session cookie, requests without
+ * the cookie are refused too, because they could sign the user in.
+ */
+export function refuseForgery(
+  api: Api,
+  operation: Operation,
+  { method, headers }: OperationRequest,
+  users: Users | undefined,
+): void {
+  if (headers.origin === undefined && headers['sec-fetch-site'] === undefined) return;
+  const { credentials } = api;
+  const hasSession = [credentials ?? []].flat().some((each) => 'cookie' in each);
+  // Where the contract names only headers as credentials, a cookie is no proof of anything.
+  const mayRead = hasSession || operation.cookies !== undefined || (users?.isOwn && !credentials);
+  // A browser also adds a cached Basic password to the requests of any page.
+  const isAmbient =
+    (headers.cookie !== undefined && mayRead) ||
+    (isBasic(headers.authorization) && schemesOf(api).some(isBasic));
+  if (!(hasSession || isAmbient)) return;
+  if (!isCrossSiteWrite({ method, headers }, isAmbient ? cookiesAllowedHeader : undefined)) return;
+  const text =
+    "Requests from a page of another origin are refused: list it in the route's cors, with credentials.";
+  throw new HoldfastError('permission_denied', text);
+}

@@ -1,0 +1,139 @@
+import { describe, expect, it } from 'vitest';
+import { insert, poll, range, shopWith } from './stage.ts';
+
+const hourMs = 3_600_000;
+const handle = ({ dueAtMs }, context) => insert({ payload: dueAtMs }, context);
+const hourly = (more) => ({ schedules: { tick: { cron: '0 * * * *', handle, ...more } } });
+
+/** Tests the guarantees of schedules on a database engine. */
+export function schedulesAcceptance(database): void {
+  /**
+   * Starts at half past the hour, with nothing due. `hours` returns the due times that have run, in hours.
+   */
+  async function start(options, instances = 1) {
+    const shop = await shopWith(database, { jobs: {} });
+    const zeroMs = Math.ceil(Date.now() / (24 * hourMs)) * 24 * hourMs;
+    let aheadMs = 0;
+    const moveTo = (hour) => {
+      const byMs = zeroMs + hour * hourMs + 2 - Date.now() - aheadMs;
+      aheadMs += byMs;
+      shop.all.moveClock(byMs);
+    };
+    moveTo(0.5);
+    await shop.all.stop('shop');
+    for (const _ of range(instances)) await shop.add(options);
+    const runAt = async (...hours) => {
+      for (const hour of hours) await shop.all.runJobs(moveTo(hour));
+    };
+    const hours = async () => (await shop.seen()).map((ms) => (ms - zeroMs) / hourMs);
+    return { ...shop, moveTo, runAt, hours };
+  }
+  describe('due times', { timeout: 30_000 }, () => dueTimes(start));
+  describe('releases', { timeout: 30_000 }, () => releases(start));
+}
+
+function dueTimes(start): void {
+  it('fires each due time once across three instances, and once more on request', async () => {
+    const shop = await start(hourly(), 3);
+    await shop.runAt(0.9, 1, 2, 3, 3.5);
+    expect(await shop.hours()).toEqual([1, 2, 3]);
+    const row = await shop.db().selectFrom('holdfast_job_queues').selectAll().executeTakeFirst();
+    expect(row.fired).toBe((await shop.seen()).at(-1));
+    await shop.operate('run', { name: 'tick' });
+    await poll(shop.hours).toEqual([1, 2, 3, expect.closeTo(3.5, 1)]);
+  });
+
+  it.each([
+    [undefined, [3, 4]],
+    ['all', [1, 2, 3, 4]],
+    ['none', [4]],
+  ])('after downtime, a schedule with catchUp %s runs %j', async (catchUp, hours) => {
+    const options = hourly({ cron: undefined, everyMs: hourMs, catchUp });
+    const shop = await start(options);
+    await shop.all.stop('shop');
+    shop.moveTo(3.5);
+    await shop.add(options);
+    await shop.runAt(3.6, 4);
+    expect(await shop.hours()).toEqual(hours);
+  });
+
+  it.each([
+    [undefined, { running: 1, due: 1 }, 2],
+    ['skip', { running: 1, due: 0 }, 1],
+    ['allow', { running: 2, due: 0 }, 2],
+  ])(
+    'a schedule with overlap %s has the job counts %j during a long run',
+    async (overlap, counts, total) => {
+      const gate = Promise.withResolvers();
+      let runs = 0;
+      const shop = await start(
+        hourly({ handle: undefined, effect: () => ++runs && gate.promise, overlap }),
+      );
+      for (const hour of [1, 2]) {
+        const { nextMs } = await shop.queue();
+        shop.moveTo(hour);
+        await shop.operate('poll', {});
+        await poll(shop.queue).toMatchObject({
+          nextMs: nextMs + hourMs,
+          ...(hour === 1 ? { running: 1 } : counts),
+        });
+      }
+      gate.resolve();
+      await shop.all.runJobs();
+      expect([runs, shop.lines.length]).toEqual([total, 2 - total]);
+    },
+  );
+}
+
+function releases(start): void {
+  it("uses the newest instance's schedule, and an older instance's once the newest is gone", async () => {
+    const shop = await start(hourly());
+    await shop.add(hourly({ cron: '15 * * * *' }));
+    await shop.runAt(1);
+    // The newer instance clears the `contested` mark before its own schedule is due.
+    const rows = shop.db().selectFrom('holdfast_job_queues').select(['schedule', 'contested']);
+    await poll(() => rows.execute()).toEqual([{ schedule: '15 * * * * (UTC)', contested: null }]);
+    await shop.runAt(1.25);
+    expect(await shop.hours()).toEqual([1.25]);
+    await shop.all.stop('shop');
+    await shop.add(hourly());
+    await shop.db().updateTable('holdfast_job_queues').set({ schedule: 'rolled back' }).execute();
+    await shop.runAt(2.1);
+    expect([await shop.hours(), (await shop.queue()).schedule]).toEqual([[1.25, 2], '0 * * * * (UTC)']);
+  });
+
+  it('restores its schedule within seconds after a release with a less frequent one stops', async () => {
+    const shop = await start(hourly());
+    const yearMs = Date.now() + 365 * 24 * hourMs;
+    await shop.db().updateTable('holdfast_job_queues').set({ schedule: 'yearly', next: yearMs }).execute();
+    shop.moveTo(1);
+    await poll(shop.hours).toEqual([1]);
+  });
+
+  it('does not repeat a due time that a release with another schedule has fired', async () => {
+    const shop = await start(hourly());
+    await shop.all.stop('shop');
+    await shop.add({ jobs: {} });
+    shop.moveTo(0.999);
+    // An instance whose clock is 4 s ahead has fired.
+    const { next } = await shop.db().selectFrom('holdfast_job_queues').select('next').executeTakeFirst();
+    await shop
+      .db()
+      .updateTable('holdfast_job_queues')
+      .set({ fired: next, next: next + hourMs })
+      .execute();
+    await shop.all.stop('shop');
+    await shop.add(hourly({ cron: '0,30 * * * *' }));
+    await shop.runAt(1.001, 1.5);
+    expect(await shop.hours()).toEqual([1.5]);
+  });
+
+  it('stops a schedule that was removed, and refuses to start with a bad expression', async () => {
+    const shop = await start(hourly());
+    await shop.all.stop('shop');
+    await expect(shop.add(hourly({ cron: '61 * * * *' }))).rejects.toThrow('tick cannot use "61 * * * *"');
+    await shop.add({ schedules: {} });
+    await shop.runAt(1);
+    expect([await shop.hours(), await shop.queue()]).toEqual([[], undefined]);
+  });
+}

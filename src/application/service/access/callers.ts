@@ -1,0 +1,68 @@
+import { areCallers, HoldfastError } from '../../../foundation/std/index.ts';
+import { callerOf, clusterTls, operatorIdentity } from '../../../foundation/tls/index.ts';
+
+/** Names of services. `'*'` stands for every service. The service itself and the operator need no entry. */
+export type Callers = readonly string[];
+
+/** The other services that may use each part of a service. It applies only under service identity. */
+export interface Allowed {
+  /** They may call on behalf of a user. The default is none. */
+  readonly users?: Callers | undefined;
+  /** Their transactions may run the service's actions. The default is none. */
+  readonly actions?: Callers | undefined;
+  /** They may read the service's events. The default is every service. */
+  readonly events?: Callers | undefined;
+  /** They may use the protocol of `acceptConnections`, as replicas do. The default is none. */
+  readonly connections?: Callers | undefined;
+}
+
+export const everyService: Callers = ['*'];
+
+type Request = Parameters<typeof callerOf>[0];
+
+/** @internal Throws `permission_denied` for a request of a service that is not listed. */
+export type CallerCheck = (request: Request) => void;
+
+/** @internal `list` names the option for the error message. Without service identity every request passes. */
+export function callerCheck(callers: Callers = [], list = 'the callers of this endpoint'): CallerCheck {
+  const own = clusterTls()?.identity;
+  if (own === undefined) return () => {};
+  const names = new Set([own, operatorIdentity, ...callers]);
+  return (request) => {
+    const caller = callerOf(request);
+    if (caller !== undefined && (names.has(caller) || names.has('*'))) return;
+    const text = `${own} refuses ${caller ?? 'a client without a certificate'}, which is not among ${list}.`;
+    throw new HoldfastError('permission_denied', text);
+  };
+}
+
+/** The gateway's coordinator is a thread of the gateway, so it has the gateway's certificate. */
+const mayActAs = (identity: string, service: string): boolean =>
+  [service, operatorIdentity].includes(identity) ||
+  (identity === 'gateway' && service === 'gateway-coordinator');
+
+/** @internal Throws `permission_denied` if a request claims to come from another service than it does. */
+export function checkClaim(request: Request, service: string): void {
+  const caller = callerOf(request);
+  if (caller === undefined || mayActAs(caller, service)) return;
+  throw new HoldfastError('permission_denied', `The certificate of ${caller} cannot act as ${service}.`);
+}
+
+/** Throws `invalid_argument` for malformed lists, and for a certificate that the registry would refuse. */
+export function checkIdentity(definition: {
+  readonly name: string;
+  readonly announce?: boolean | undefined;
+  readonly allow?: Allowed | undefined;
+}): void {
+  const { name, announce, allow = {} } = definition;
+  const parts = ['users', 'actions', 'events', 'connections'];
+  for (const [part, callers = []] of Object.entries(allow)) {
+    if (parts.includes(part) && areCallers(callers)) continue;
+    const text = `allow.${part} of ${name} is not valid: list service names for ${parts.join(', ')}.`;
+    throw new HoldfastError('invalid_argument', text);
+  }
+  const identity = clusterTls()?.identity;
+  if (identity === undefined || announce === false || mayActAs(identity, name)) return;
+  const text = `${name} has the certificate of ${identity}. Get its own: npx holdfast certs ${name}`;
+  throw new HoldfastError('invalid_argument', text);
+}

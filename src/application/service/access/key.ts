@@ -1,0 +1,72 @@
+import { hash, timingSafeEqual } from 'node:crypto';
+import type { IncomingHttpHeaders } from 'node:http';
+import type { onRequestHookHandler } from 'fastify';
+import { acceptedKeys } from '../../../foundation/cluster-key/index.ts';
+import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
+import type { ServiceEnvironment } from '../settings/environment.ts';
+import { type Callers, callerCheck } from './callers.ts';
+import { refuseCrossSite } from './cross-site.ts';
+
+/**
+ * Guards internal endpoints, as a route's `onRequest` hook: `app.put('/internal', { onRequest: requireKey },
+ * ...)`. Without a cluster key all requests pass except cross-origin browser requests. Under service
+ * identity, the caller must also be one of `callers`.
+ */
+export function keyGuard(
+  clusterKey: string | undefined,
+  callers?: Callers,
+  list?: string,
+): onRequestHookHandler {
+  const hasKey = keyCheck(clusterKey);
+  const checkCaller = callerCheck(callers, list);
+  return function (request, reply, done) {
+    try {
+      if (!hasKey(request.headers)) {
+        const text = `This endpoint is internal: send the cluster key in the header ${keyHeader}.`;
+        throw new HoldfastError('unauthenticated', text);
+      }
+      checkCaller(request);
+    } catch (error) {
+      return done(error as HoldfastError);
+    }
+    if (clusterKey === undefined) refuseCrossSite.call(this, request, reply, done);
+    else done();
+  };
+}
+
+const bearerOf = ({ authorization = '' }: IncomingHttpHeaders): string | undefined =>
+  /^Bearer +(\S+)$/i.exec(authorization)?.[1];
+
+export function hasMetricsToken(headers: IncomingHttpHeaders, token: string | undefined): boolean {
+  return token !== undefined && timingSafeEqual(digest(bearerOf(headers) ?? ''), digest(token));
+}
+
+/** Guards the metrics. A scraper sends the metrics token, or the key, as `Authorization: Bearer`. */
+export function scraperGuard({ clusterKey, metricsToken }: ServiceEnvironment): onRequestHookHandler {
+  const guard = keyGuard(clusterKey, [], 'the readers of its metrics: send HOLDFAST_METRICS_TOKEN');
+  return function (request, reply, done) {
+    const { headers } = request;
+    if (hasMetricsToken(headers, metricsToken)) return done();
+    const bearer = bearerOf(headers);
+    if (bearer !== undefined) headers[keyHeader] ??= bearer;
+    guard.call(this, request, reply, done);
+  };
+}
+
+/**
+ * Whether a request, over HTTP or gRPC, brings the cluster key. Without one every request passes. The
+ * comparison takes constant time.
+ */
+export function keyCheck(clusterKey: string | undefined): (headers: IncomingHttpHeaders) => boolean {
+  if (clusterKey === undefined) return () => true;
+  const only = [digest(clusterKey)];
+  return (headers) => {
+    const given = headers[keyHeader];
+    if (typeof given !== 'string') return false;
+    const sent = digest(given);
+    return (acceptedKeys(clusterKey)?.map(digest) ?? only).some((each) => timingSafeEqual(sent, each));
+  };
+}
+
+/** Hashing gives equal lengths, which the constant-time comparison needs. */
+const digest = (key: string): Buffer => hash('sha256', key, 'buffer');

@@ -1,0 +1,25 @@
+import { clusterTls } from '../../../foundation/tls/index.ts';
+import type { ServiceDefinition } from '../define.ts';
+import { isLoopback, type ServiceEnvironment } from '../settings/environment.ts';
+
+/** What to do about a cluster key that would cross the network unencrypted. */
+export const plaintextAdvice =
+  'Set HOLDFAST_TLS_CERT, HOLDFAST_TLS_KEY and HOLDFAST_TLS_CA (see: holdfast certs), or ' +
+  'HOLDFAST_TRUSTED_NETWORK=true if no third party can read this network.';
+
+/** Returns a warning if the cluster key would travel unencrypted between this and another machine. */
+export function plaintextWarning(
+  { addresses, public: isPublic }: Pick<ServiceDefinition, 'addresses' | 'public'>,
+  { clusterKey, host, registries, variables }: ServiceEnvironment,
+): string | undefined {
+  if (clusterKey === undefined || variables.HOLDFAST_TRUSTED_NETWORK === 'true' || clusterTls(variables))
+    return;
+  const remote = [...registries, ...Object.values(addresses?.(variables) ?? {})].find((address) => {
+    const url = URL.parse(address ?? '');
+    return url?.protocol === 'http:' && !isLoopback(url.hostname.replace(/^\[|\]$/g, ''));
+  });
+  // A public port is open for its clients, who do not have the key.
+  if (remote === undefined && (isPublic || isLoopback(host))) return undefined;
+  const way = remote === undefined ? `from other machines to ${host}` : `to ${remote}`;
+  return `The cluster key travels unencrypted ${way}. ${plaintextAdvice}`;
+}

@@ -1,0 +1,77 @@
+import { existsSync } from 'node:fs';
+import type { Host } from '../../../foundation/host/index.ts';
+import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import type { DatabaseStatus } from '../../../storage/database/index.ts';
+import type { ServiceDefinition } from '../define.ts';
+
+/**
+ * What a service process sends to `holdfast db`: `started` at once, and then one of the others.
+ * @internal
+ */
+export type DatabaseReport =
+  | { readonly kind: 'started' | 'none' | 'declared' }
+  | { readonly kind: 'types'; readonly source: string }
+  | { readonly kind: 'failed'; readonly error: string }
+  | ({
+      readonly kind: 'found';
+      /** The schema version before and after the command, and the newest that the program knows. */
+      readonly versionBefore: number;
+      readonly version: number;
+      readonly latest: number;
+    } & Pick<DatabaseStatus, 'system' | 'servers'>);
+
+/** Only the service's own process knows its migrations, so `holdfast db` has it do the work and exit. */
+export async function runDatabaseCommand(
+  command: string,
+  definition: ServiceDefinition,
+  host: Host,
+): Promise<never> {
+  const send = (report: DatabaseReport): Promise<unknown> =>
+    new Promise((resolve) => {
+      if (process.send !== undefined) process.send({ type: 'database', report }, resolve);
+      else process.stdout.write(`${JSON.stringify(report)}\n`, resolve);
+    });
+  process.once('disconnect', () => process.exit(1));
+  await send({ kind: 'started' });
+  const report = await reportOn(command, definition, host).catch(
+    (error: unknown): DatabaseReport => ({ kind: 'failed', error: describeError(error) }),
+  );
+  await send(report);
+  process.exit(report.kind === 'failed' ? 1 : 0);
+}
+
+async function reportOn(
+  command: string,
+  { name, database: declared }: ServiceDefinition,
+  host: Host,
+): Promise<DatabaseReport> {
+  // `holdfast render` only needs to know whether there is a database.
+  if (command === 'declared') return { kind: declared === undefined ? 'none' : 'declared' };
+  if (command !== 'status' && command !== 'migrate' && command !== 'types') {
+    const text = `HOLDFAST_DATABASE_COMMAND must be status, migrate or types, not "${command}".`;
+    throw new HoldfastError('invalid_argument', text);
+  }
+  if (declared === undefined) return { kind: 'none' };
+  if (command === 'types') {
+    if (declared.migrations.length === 0) return { kind: 'none' };
+    const { tableTypes } = await import('../../../storage/database/engines/index.ts');
+    return { kind: 'types', source: await tableTypes(name, declared, host) };
+  }
+  const { databasePlace, openDatabase } = await import('../../../storage/database/index.ts');
+  const place = databasePlace(name, process.env);
+  const latest = declared.migrations.length;
+  if (command === 'status' && 'file' in place && !existsSync(place.file)) {
+    return { kind: 'found', versionBefore: 0, version: 0, latest, system: 'sqlite', servers: [] };
+  }
+  const database = await openDatabase(place, { host, service: name });
+  try {
+    const versionBefore = await database.schemaVersion(name);
+    if (command === 'migrate') await database.migrate(name, declared.migrations);
+    else await database.checkMigrations(name, declared.migrations);
+    const { system, servers } = database.status();
+    const version = command === 'migrate' ? Math.max(latest, versionBefore) : versionBefore;
+    return { kind: 'found', versionBefore, version, latest, system, servers };
+  } finally {
+    await database.destroy();
+  }
+}

@@ -1,0 +1,52 @@
+import type { FastifyInstance } from 'fastify';
+import { HoldfastError, statementsPath } from '../../../foundation/std/index.ts';
+import type { AnyTables, Database } from '../../../storage/database/index.ts';
+import type { ServiceContext, ServiceDefinition } from '../define.ts';
+import { internalPrefix } from '../lifecycle/health.ts';
+import type { ServiceTelemetry } from '../telemetry/telemetry.ts';
+
+type ContextWithoutDatabase = Omit<ServiceContext, 'database'>;
+
+/** The database of a running service. Nothing is loaded for a service that declares none. */
+export class ServiceDatabase {
+  #database: Database<AnyTables> | undefined;
+
+  /** Opens and migrates the database, and returns the context that has it. */
+  async open(
+    { name, database: declared }: ServiceDefinition,
+    context: ContextWithoutDatabase,
+    { onQuery }: ServiceTelemetry,
+  ): Promise<ServiceContext> {
+    if (declared === undefined) {
+      const text = `${name} has no database: declare one with defineService({ database: { migrations } }).`;
+      const get = (): never => {
+        throw new HoldfastError('internal', text);
+      };
+      // It is not enumerable, so the context can still be spread.
+      return Object.defineProperty(context, 'database', { get }) as ServiceContext;
+    }
+    const { databasePlace, openDatabase } = await import('../../../storage/database/index.ts');
+    const { host, log, meter, env } = context;
+    const schema = { owner: name, migrations: declared.migrations };
+    const options = { ...declared, schema, host, log, meter, onQuery };
+    this.#database = await openDatabase(databasePlace(name, env.variables), options);
+    return { ...context, database: this.#database };
+  }
+
+  get isReady(): boolean {
+    return this.#database?.status().isReady ?? true;
+  }
+
+  /** Call this before the service adds its own `onClose` hooks: the hook added first runs last. */
+  addTo(app: FastifyInstance, { requireKey }: ContextWithoutDatabase): void {
+    const database = this.#database;
+    if (database === undefined) return;
+    app.get(`${internalPrefix}database`, { onRequest: requireKey }, () => database.status());
+    app.get(statementsPath, { onRequest: requireKey }, () => database.slowestStatements());
+    app.addHook('onClose', () => this.close());
+  }
+
+  async close(): Promise<void> {
+    await this.#database?.destroy();
+  }
+}

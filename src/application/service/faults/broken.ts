@@ -1,0 +1,58 @@
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { type Breakage, type builtInBugs, canonicalBreakage } from '../../../foundation/host/index.ts';
+import { keyHeader } from '../../../foundation/std/index.ts';
+
+/** Each bug hits one in `every` requests, so the service seems to work. Stale reads are harder to prove. */
+const bugs: Readonly<Record<string, { methods: readonly string[]; every: number } | undefined>> = {
+  'lost-write': { methods: ['POST', 'PUT'], every: 20 },
+  'stale-read': { methods: ['GET'], every: 3 },
+  'double-write': { methods: ['POST'], every: 20 },
+} satisfies Record<(typeof builtInBugs)[number], unknown>;
+const responsesKeptMax = 1_000;
+
+interface KeptResponse {
+  readonly status: number;
+  readonly type: string;
+  readonly body: string | Buffer;
+}
+
+/**
+ * Injects one of the platform's deliberate bugs (`holdfast up --break`) in front of a service's handlers.
+ * Requests with the cluster key are spared, so that a drill finds this bug and not its consequences.
+ */
+export function breakService(app: FastifyInstance, name: Breakage, ownAddress: () => string): void {
+  const how = canonicalBreakage(name);
+  const bug = bugs[how];
+  if (bug === undefined) return;
+  const isWrite = how !== 'stale-read';
+  /** The first response to each read, or the last one to each kind of write. */
+  const kept = new Map<string, KeptResponse>();
+  let count = 0;
+  const isAffected = ({ method, headers }: FastifyRequest): boolean =>
+    headers[keyHeader] === undefined && bug.methods.includes(method);
+  const kindOf = ({ method, url, routeOptions }: FastifyRequest): string =>
+    `${method} ${isWrite ? routeOptions.url : url}`;
+
+  app.addHook('preHandler', async (request, reply) => {
+    if (!isAffected(request) || ++count % bug.every !== 0) return undefined;
+    if (how === 'double-write') {
+      const { method, url, body } = request;
+      await fetch(`${ownAddress()}${url}`, { method, body: JSON.stringify(body) });
+      return undefined;
+    }
+    const earlier = kept.get(kindOf(request));
+    if (earlier === undefined) return undefined;
+    return reply.code(earlier.status).type(earlier.type).send(earlier.body);
+  });
+
+  app.addHook('onSend', async (request, reply, body) => {
+    const isComplete = typeof body === 'string' || Buffer.isBuffer(body);
+    if (!isComplete || reply.statusCode >= 300 || !isAffected(request)) return;
+    const kind = kindOf(request);
+    if (!isWrite && kept.has(kind)) return;
+    const type = String(reply.getHeader('content-type') ?? 'application/json');
+    kept.set(kind, { status: reply.statusCode, type, body });
+    const [oldest] = kept.keys();
+    if (kept.size > responsesKeptMax) kept.delete(oldest as string);
+  });
+}

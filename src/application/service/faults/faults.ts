@@ -1,0 +1,75 @@
+import type { FastifyInstance, onRequestHookHandler } from 'fastify';
+import type { Faults } from '../../../foundation/host/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { internalPrefix } from '../lifecycle/health.ts';
+
+const faultsPath = `${internalPrefix}faults`;
+
+/**
+ * The routes of fault drills: GET lists the faults, POST injects one (201 with its id), and DELETE heals one
+ * (`?id=`) or all. They are internal, are refused where faults are not allowed, and work during a pause
+ * fault.
+ */
+export function addFaultRoutes(
+  app: FastifyInstance,
+  faults: Faults,
+  requireKey: onRequestHookHandler,
+): void {
+  const options = { onRequest: requireKey };
+  app.get(faultsPath, options, () => ({ faults: faults.list() }));
+  app.post(faultsPath, options, async (request, reply) => {
+    // Loaded by drills only.
+    const { parseFault } = await import('./fault-form.ts');
+    return reply.code(201).send({ id: faults.inject(parseFault(request.body)) });
+  });
+  app.delete<{ Querystring: { id?: string } }>(faultsPath, options, (request) => {
+    const { id } = request.query;
+    if (id === undefined) {
+      faults.healAll();
+      return { healed: true };
+    }
+    if (!/^\d{1,9}$/.test(id))
+      throw new HoldfastError('invalid_argument', 'The id of a fault is a number.');
+    if (!faults.heal(Number(id))) throw new HoldfastError('not_found', `There is no fault ${id}.`);
+    return { healed: true };
+  });
+}
+
+/**
+ * Holds work back while a `pause` fault is injected. The work is bounded, because all of it has passed
+ * admission and is dropped when its caller disconnects.
+ */
+export class PauseGate {
+  readonly #faults: Faults;
+  readonly #held = new Set<() => void>();
+  readonly #unsubscribe: () => void;
+
+  constructor(faults: Faults) {
+    this.#faults = faults;
+    this.#unsubscribe = faults.onChange(() => this.#release());
+  }
+
+  /** Without any fault, this check reads only one boolean. */
+  get isShut(): boolean {
+    return this.#faults.any && this.#faults.paused();
+  }
+
+  /** Holds `work` until the pause ends. Returns a function that drops it. */
+  hold(work: () => void): () => void {
+    this.#held.add(work);
+    return () => this.#held.delete(work);
+  }
+
+  close(): void {
+    this.#unsubscribe();
+  }
+
+  #release(): void {
+    if (this.isShut) return;
+    // Work that an earlier item drops during this loop is skipped.
+    for (const work of this.#held) {
+      this.#held.delete(work);
+      work();
+    }
+  }
+}

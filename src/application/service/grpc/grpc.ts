@@ -1,0 +1,190 @@
+import type { Http2Server, ServerHttp2Session } from 'node:http2';
+import { AssertionFailure, HoldfastError } from '../../../foundation/std/index.ts';
+import {
+  CallContext,
+  currentContext,
+  previousAttemptsHeader,
+  readAttempt,
+  runInContext,
+} from '../../../network/calls/serving/index.ts';
+import type {
+  GrpcCall,
+  GrpcEvent,
+  GrpcServer,
+  GrpcService,
+  HealthSwitch,
+  ServerCall,
+} from '../../../network/grpc/index.ts';
+import { tooBusy } from '../requests/intake.ts';
+import type { Serving } from '../requests/serving.ts';
+
+/** @internal Forwards a gRPC call, streaming the bytes of its messages without parsing them. */
+export type ForwardGrpc = ((call: ServerCall) => void) & {
+  /** Whether the proxy has a route for a path. Without a route for reflection, the server serves its own. */
+  readonly routes?: ((path: string) => boolean) | undefined;
+};
+
+export interface GrpcOptions extends Serving {
+  readonly services: readonly GrpcService[];
+  readonly forward?: ForwardGrpc | undefined;
+}
+
+/** The context of a call is kept on it: a WeakMap would burden every garbage collection. */
+const traced = Symbol('context');
+type TracedCall = GrpcCall & { [traced]?: CallContext };
+
+type GrpcLibrary = typeof import('../../../network/grpc/index.ts');
+
+/** The gRPC half of a service's port. Loaded only by services that have gRPC. */
+export class GrpcSide {
+  /** Gets its connections by `emit('connection', socket)`; it never listens itself. */
+  readonly http2: Http2Server;
+  readonly #server: GrpcServer;
+  readonly #health: HealthSwitch;
+  readonly #options: GrpcOptions;
+  readonly #sessions = new Set<ServerHttp2Session>();
+  #isClosing = false;
+
+  private constructor(options: GrpcOptions, library: GrpcLibrary, http2: Http2Server) {
+    this.#options = options;
+    this.http2 = http2;
+    this.#health = new library.HealthSwitch();
+    const descs = options.services.map(({ desc }) => desc);
+    const names = descs.map(({ typeName }) => typeName);
+    this.#server = new library.GrpcServer({
+      services: [
+        ...options.services,
+        library.healthService(this.#health, names),
+        ...library.reflectionServices([...descs, library.Health]),
+      ],
+      // A proxy has no descriptors of the services behind it, so a route for reflection takes precedence.
+      prefersForward: (path) =>
+        path.startsWith('/grpc.reflection.') && (options.forward?.routes?.(path) ?? true),
+      forward: options.forward,
+      clock: options.host.clock,
+      requestTimeoutMs: options.limits.requestTimeoutMs,
+      around: (call, handle) => this.#around(call, handle),
+      isMisdirected: (headers) => options.intake.isMisdirected(headers),
+      admit: () => this.#admit(),
+      leave: () => options.intake.admission.leave(),
+      observe: (event) => this.#observe(event),
+    });
+    this.#server.attach(http2);
+    http2.on('session', (session) => this.#track(session));
+  }
+
+  static async create(options: GrpcOptions): Promise<GrpcSide> {
+    const [library, http2] = await Promise.all([
+      import('../../../network/grpc/index.ts'),
+      import('node:http2'),
+    ]);
+    const { serverOptions } = library;
+    const settings = { ...serverOptions.settings };
+    if (options.forward !== undefined) settings.maxConcurrentStreams = options.limits.forwardedCallsMax;
+    return new GrpcSide(options, library, http2.createServer({ ...serverOptions, settings }));
+  }
+
+  get inFlight(): number {
+    return this.#server.callsUnderWay;
+  }
+
+  set serving(serving: boolean) {
+    this.#health.set(serving);
+  }
+
+  whenIdle(done: () => void): void {
+    this.#server.whenIdle(done);
+  }
+
+  /** Sends GOAWAY, so that clients start no more calls. Calls in flight continue. */
+  stopAccepting(): void {
+    this.#isClosing = true;
+    this.#health.close();
+    for (const session of this.#sessions) session.close();
+  }
+
+  destroy(): void {
+    for (const session of this.#sessions) session.destroy();
+  }
+
+  #track(session: ServerHttp2Session): void {
+    this.#sessions.add(session);
+    session.once('close', () => this.#sessions.delete(session));
+    // A caller's bad frames end its own connection and nothing else.
+    session.on('error', () => {});
+    const { host, limits } = this.#options;
+    session.setTimeout(limits.http2IdleTimeoutMs, () => session.close());
+    // Like the header timeout of HTTP/1.1, this closes a connection whose first call does not come soon.
+    const silent = host.clock.setTimer(limits.headersTimeoutMs, () => session.destroy());
+    session.once('stream', () => silent.cancel());
+    session.once('close', () => silent.cancel());
+    if (this.#isClosing) this.#closeAfterFirst(session);
+  }
+
+  /** Lets a connection that was accepted before the port closed make its first call, then closes it. */
+  #closeAfterFirst(session: ServerHttp2Session): void {
+    const { host, limits } = this.#options;
+    const close = (): void => {
+      if (!session.destroyed) session.close();
+    };
+    const silent = host.clock.setTimer(limits.drainQuietMs, close);
+    session.once('stream', close);
+    session.once('close', () => silent.cancel());
+  }
+
+  #admit(): HoldfastError | undefined {
+    const { intake, limits } = this.#options;
+    if (intake.admission.tryEnter()) return undefined;
+    this.#options.requests?.shed();
+    const retryAfterMs = limits.retryAfterS * 1_000;
+    return new HoldfastError('unavailable', tooBusy, { retryAfterMs, mayHaveExecuted: false });
+  }
+
+  #around(call: ServerCall, handle: () => void): void {
+    const { headers, deadlineMs } = call;
+    const { host, forward, requests } = this.#options;
+    // A proxy receives calls from outside, whose trace context is untrusted.
+    const { traceparent, tracestate } = forward === undefined ? headers : {};
+    const context = new CallContext({
+      deadlineMs,
+      attempt: attemptIn(headers[previousAttemptsHeader]),
+      random: host.random,
+      traceparent,
+      tracestate,
+      startTrace: requests?.startTrace,
+    });
+    context.endsWith(call);
+    if (requests !== undefined) {
+      requests.begins(context);
+      (call as TracedCall)[traced] = context;
+    }
+    let isHeld = true;
+    const drop = this.#options.intake.whenUnpaused(() => {
+      isHeld = false;
+      runInContext(context, handle);
+    });
+    if (isHeld) call.signal.addEventListener('abort', drop);
+  }
+
+  #observe(event: GrpcEvent): void {
+    if (event.type === 'call-ended') {
+      const { call, procedure, status, latencyMs: durationMs } = event;
+      const context = (call as TracedCall)[traced];
+      if (!procedure.startsWith('grpc.')) {
+        this.#options.requests?.procedureEnded({ context, procedure, status, durationMs });
+      }
+      return;
+    }
+    const { host, limits, log, onBug } = this.#options;
+    const { error } = event;
+    const context = currentContext();
+    if (context !== undefined) context.thrown = error;
+    // Deferred, so that the response is sent first.
+    if (error instanceof AssertionFailure) host.clock.setTimer(limits.bugAnswerMs, () => onBug(error));
+    else log.error({ procedure: event.procedure, status: 'error', error });
+  }
+}
+
+function attemptIn(previous: unknown): number {
+  return previous === undefined ? 1 : readAttempt(previous) + 1;
+}

@@ -1,0 +1,159 @@
+import type { Socket } from 'node:net';
+import { AssertionFailure } from '../../../foundation/std/index.ts';
+import {
+  type CallContext,
+  contextFromHeaders,
+  runInContext,
+} from '../../../network/calls/serving/index.ts';
+import { errorHeaders, toErrorResponse } from '../errors.ts';
+import type { DirectPort, DirectReply, DirectRoute } from '../port/front.ts';
+import { writeBatched } from '../requests/batching.ts';
+import type { Serving } from '../requests/serving.ts';
+import { dateLine, rawRequestParser, responseStart } from './raw-http.ts';
+
+/** A last path segment that needs no decoding. */
+const plainSegment = /^[\w~:@-][\w~:@.-]{0,199}$/;
+
+/**
+ * Serves a few hot routes straight from the socket, with the admission, deadlines, traces and metrics of the
+ * app. It takes only a request that is ordinary and has arrived whole. At the first other one, node:http gets
+ * that request and the rest of the connection, so that timeouts and protocol errors have one source.
+ */
+export class DirectRoutes {
+  readonly #options: Serving;
+  readonly #routes: readonly (DirectRoute & { readonly prefix: string; readonly param: string })[];
+  readonly #parse: ReturnType<typeof rawRequestParser>;
+
+  constructor(routes: readonly DirectRoute[], options: Serving) {
+    this.#options = options;
+    this.#routes = routes.map((route) => {
+      const [prefix = '', param = ''] = route.path.split(':');
+      return { ...route, prefix, param };
+    });
+    this.#parse = rawRequestParser(options.limits);
+  }
+
+  /** Takes a paused connection and its first bytes. */
+  accept(socket: Socket, first: Buffer, port: DirectPort): void {
+    let isBusy = false;
+    let waiting: Buffer | undefined;
+    const take = (bytes: Buffer): void => {
+      if (isBusy) {
+        waiting = bytes;
+        socket.pause();
+      } else if (!port.isClosing(socket)) {
+        isBusy = true;
+        if (socket.writableNeedDrain || port.isDraining() || !this.#serve(socket, bytes, port, responded))
+          handOver(bytes);
+      }
+    };
+    const responded = (): void => {
+      isBusy = false;
+      if (waiting !== undefined && !port.isClosing(socket) && !socket.destroyed) handOver(waiting);
+    };
+    const end = (): void => void socket.end();
+    const closeIfIdle = (): void => void (isBusy || socket.destroy());
+    const handOver = (bytes: Buffer): void => {
+      socket.pause().off('data', take).off('end', end).off('timeout', closeIfIdle).setTimeout(0);
+      port.toApp(socket, bytes);
+    };
+    // `close` follows an error.
+    socket.on('error', () => {});
+    socket.on('data', take).on('end', end).on('timeout', closeIfIdle).resume();
+    // As in node:http, the timeout is a second longer than the one that is advertised.
+    socket.setTimeout(this.#options.limits.keepAliveTimeoutMs + 1_000);
+    take(first);
+  }
+
+  /** Returns false, without any effect, if the app must serve the request. */
+  #serve(socket: Socket, bytes: Buffer, port: DirectPort, responded: () => void): boolean {
+    const { host, intake, requests } = this.#options;
+    const raw = this.#parse(bytes);
+    if (raw === undefined) return false;
+    const { method, target, headers } = raw;
+    const route = this.#routes.find((each) => each.method === method && target.startsWith(each.prefix));
+    const segment = target.slice(route?.prefix.length);
+    if (route === undefined || !plainSegment.test(segment)) return false;
+    if (intake.isMisdirected(headers) || !intake.tryEnter()) return false;
+    const startedAtMs = host.clock.nowMs();
+    const context = contextFromHeaders(headers, host.clock, host.random, requests?.startTrace);
+    const reply = new Reply((status, lines, body) => {
+      const endedAtMs = host.clock.nowMs();
+      const isOpen = socket.writable;
+      const text = responseStart(status, raw) + lines + this.#textOf(body, port.isDraining());
+      if (isOpen) writeBatched(socket, text, 'utf8');
+      requests?.ended({
+        context,
+        method,
+        route: route.path,
+        target,
+        status: isOpen ? status : 0,
+        startedAtMs,
+        endedAtMs,
+      });
+      intake.leave();
+      port.responded(socket);
+      responded();
+    });
+    context.endsWith(reply);
+    requests?.begins(context);
+    port.requested(socket);
+    const request = { params: { [route.param]: segment }, headers, body: raw.body };
+    this.#handle(context, route, request, reply);
+    return true;
+  }
+
+  #handle(
+    context: CallContext,
+    route: DirectRoute,
+    ...[request, reply]: Parameters<DirectRoute['handle']>
+  ): void {
+    try {
+      runInContext(context, route.handle, request, reply);
+    } catch (error) {
+      const { errorBody, log, onBug } = this.#options;
+      const failure = toErrorResponse(error);
+      context.thrown = error;
+      for (const [name, value] of Object.entries(errorHeaders(failure))) reply.header(name, value);
+      reply.code(failure.status).header('content-type', 'application/json; charset=utf-8');
+      reply.send(JSON.stringify(errorBody(failure)));
+      if (error instanceof AssertionFailure) onBug(error);
+      else if (failure.status >= 500) log.error({ endpoint: route.path, status: 'error', error });
+    }
+  }
+
+  /** Returns the last headers and the body. */
+  #textOf(body: string, isLast: boolean): string {
+    const keptS = Math.floor(this.#options.limits.keepAliveTimeoutMs / 1_000);
+    const connection = isLast ? 'close' : `keep-alive\r\nKeep-Alive: timeout=${keptS}`;
+    const length = `content-length: ${Buffer.byteLength(body)}\r\n`;
+    return `${length}${dateLine()}Connection: ${connection}\r\n\r\n${body}`;
+  }
+}
+
+class Reply implements DirectReply {
+  headersSent = false;
+  readonly #write: (status: number, lines: string, body: string) => void;
+  #status = 200;
+  #lines = '';
+
+  constructor(write: (status: number, lines: string, body: string) => void) {
+    this.#write = write;
+  }
+
+  code(status: number): this {
+    this.#status = status;
+    return this;
+  }
+
+  header(name: string, value: string): this {
+    this.#lines += `${name}: ${value}\r\n`;
+    return this;
+  }
+
+  send(body: string): void {
+    if (this.headersSent) return;
+    this.headersSent = true;
+    this.#write(this.#status, this.#lines, body);
+  }
+}

@@ -1,0 +1,155 @@
+import type { IncomingMessage } from 'node:http';
+import {
+  type FastifyError,
+  type FastifyInstance,
+  type FastifyReply,
+  type FastifyRequest,
+  fastify,
+  type onRequestHookHandler,
+} from 'fastify';
+import { AssertionFailure, HoldfastError } from '../../../foundation/std/index.ts';
+import {
+  defaultErrorBody,
+  type ErrorResponse,
+  errorHeaders,
+  refusal,
+  toErrorResponse,
+  wantsEnvelope,
+} from '../errors.ts';
+import type { PortListener } from '../port/listener.ts';
+import { noteHandler } from '../requests/abandoned.ts';
+import type { Serving } from '../requests/serving.ts';
+import { servedBy } from '../telemetry/served.ts';
+import { AllowedMethods } from './allow.ts';
+import { readBodiesAsJson } from './body.ts';
+import type { ClientErrors } from './client-errors.ts';
+import { lazyCompilers, markCompilersAsDefault } from './schema-compilers.ts';
+
+export interface HttpOptions extends Serving {
+  readonly listener: PortListener;
+  readonly clientErrors: ClientErrors;
+  readonly rewriteUrl?: ((url: string, method: string) => string) | undefined;
+}
+
+/** Creates a service's Fastify app, with limits, JSON bodies and error responses, but no routes. */
+export function createApp(options: HttpOptions): FastifyInstance {
+  const { listener, intake, clientErrors, limits, rewriteUrl } = options;
+  const app = fastify({
+    serverFactory: (handle) => {
+      intake.handleWith(handle);
+      return listener.server;
+    },
+    logger: false,
+    ...(rewriteUrl && {
+      rewriteUrl: (raw: IncomingMessage) => rewriteUrl(raw.url ?? '', raw.method ?? ''),
+    }),
+    schemaController: { compilersFactory: lazyCompilers() },
+    bodyLimit: limits.bodyBytesMax,
+    // Start-up work, such as reading a journal, has no time limit.
+    pluginTimeout: 0,
+    routerOptions: { maxParamLength: limits.pathPartCharsMax },
+    clientErrorHandler: (error, socket) => clientErrors.onClientError(error, socket),
+    frameworkErrors: (error, _request, reply) => sendError(options, reply as never, toErrorResponse(error)),
+  });
+  markCompilersAsDefault(app);
+  readBodiesAsJson(app);
+  noteRoutes(app);
+  app.addHook('onRoute', (route) => {
+    const { handler } = route;
+    route.handler = function (request, reply) {
+      const handled = handler.call(this, request, reply);
+      noteHandler(reply.raw, handled);
+      return handled;
+    };
+  });
+  app.setErrorHandler((error, request, reply) => onError(options, error, request, reply));
+  handleUnknownRoutes(app, options);
+  return app;
+}
+
+/** Requests are counted by the template of their route, also those that one of its hooks rejects. */
+function noteRoutes(app: FastifyInstance): void {
+  app.addHook('onRoute', (route) => {
+    const { url, onRequest = [] } = route;
+    const note: onRequestHookHandler = (_request, reply, done) => {
+      const served = servedBy(reply.raw);
+      if (served !== undefined) served.route = url;
+      done();
+    };
+    route.onRequest = [note, ...[onRequest].flat()];
+  });
+}
+
+/** Responds 404, or 405 with the methods that the path supports, without reading the request body. */
+function handleUnknownRoutes(app: FastifyInstance, options: HttpOptions): void {
+  const allowed = new AllowedMethods();
+  app.addHook('onRoute', ({ method, url }) => allowed.add(method, url));
+  app.register(async (scope) => {
+    scope.removeAllContentTypeParsers();
+    scope.setNotFoundHandler((request, reply) => {
+      const { method, url } = request.raw;
+      const methods = allowed.of(url as string);
+      if (methods.length === 0 || methods.includes(method as string)) {
+        const path = (url as string).split('?', 1)[0] ?? '';
+        sendError(options, reply, refusal(404, `There is nothing at ${method} ${path.slice(0, 200)}.`));
+        return;
+      }
+      const allow = methods.join(', ');
+      sendError(options, reply, {
+        ...refusal(405, `${method} is not possible here, only ${allow}.`),
+        allow,
+      });
+    });
+  });
+}
+
+function sendError(options: HttpOptions, reply: FastifyReply, response: ErrorResponse): void {
+  const errorBody = wantsEnvelope(reply.request.headers) ? defaultErrorBody : options.errorBody;
+  const body = JSON.stringify(errorBody(response));
+  reply.code(response.status).headers(errorHeaders(response));
+  reply.type('application/json; charset=utf-8').send(body);
+}
+
+function onError(options: HttpOptions, error: unknown, request: FastifyRequest, reply: FastifyReply): void {
+  const response =
+    error instanceof Error && (error as FastifyError).code === 'FST_ERR_CTP_BODY_TOO_LARGE'
+      ? refusal(413, `The body is too large: it may have ${request.routeOptions.bodyLimit} bytes.`)
+      : toErrorResponse(error);
+  const { complete, socket } = request.raw;
+  // Fastify closes the connection after any invalid body, but it is reusable if the body was fully read.
+  if (complete) reply.removeHeader('connection');
+  // node:http calls `destroySoon` after the response; further input must not reset the connection.
+  else socket.destroySoon = () => options.clientErrors.closeGently(socket);
+  const context = servedBy(reply.raw)?.context;
+  if (context !== undefined) context.thrown = error;
+  if (error instanceof AssertionFailure) {
+    crashAfter(options, error, reply);
+  } else if (response.status >= 500 && !isDueToDisconnect(error, request)) {
+    options.log.error({ endpoint: endpointOf(request), status: 'error', error });
+  }
+  sendError(options, reply, response);
+}
+
+function crashAfter({ host, limits, onBug }: Serving, error: AssertionFailure, reply: FastifyReply): void {
+  reply.header('connection', 'close');
+  // A caller that does not read its response must not keep a broken process alive.
+  const timer = host.clock.setTimer(limits.bugAnswerMs, () => onBug(error));
+  reply.raw.once('close', () => {
+    timer.cancel();
+    onBug(error);
+  });
+}
+
+/** A bug is logged even if the caller has left, unlike the errors that its leaving causes. */
+function isDueToDisconnect(error: unknown, { raw }: FastifyRequest): boolean {
+  if (!raw.socket.destroyed) return false;
+  const { name, code } = Object(error) as NodeJS.ErrnoException;
+  const isAbort = name === 'AbortError' || code === 'ECONNRESET' || code === 'ERR_STREAM_PREMATURE_CLOSE';
+  return !raw.complete || isAbort || error instanceof HoldfastError;
+}
+
+/** Returns the route's pattern, or the actual path if the pattern is an uninformative wildcard. */
+function endpointOf({ routeOptions, raw }: FastifyRequest): string {
+  const { url = '' } = routeOptions;
+  return url.endsWith('*') ? ((raw.url as string).split('?', 1)[0] as string) : url;
+}

@@ -1,0 +1,54 @@
+// HTTP/1.1 for the paths that bypass node:http. They take only ordinary requests and leave the rest to it.
+
+import type { IncomingHttpHeaders } from 'node:http';
+import { addresseeHeader, needsAddressee } from '../../../network/calls/serving/index.ts';
+import { FieldNames, limits as http1Limits, RequestReader } from '../../../network/http1/index.ts';
+import type { ServiceLimits } from '../limits.ts';
+
+const { STATUS_CODES } = process.getBuiltinModule('node:http');
+
+export interface RawRequest {
+  readonly method: string;
+  readonly target: string;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+}
+
+/** Returns a parser. Its result is undefined unless the bytes are exactly one ordinary request. */
+export function rawRequestParser(limits: ServiceLimits): (bytes: Buffer) => RawRequest | undefined {
+  const headBytesMax = Math.min(http1Limits.headBytesMax, limits.headBytesMax);
+  const fieldsMax = Math.min(http1Limits.fieldsMax, limits.headersMax);
+  const reader = new RequestReader(new FieldNames(), { ...http1Limits, headBytesMax, fieldsMax });
+  return (bytes) => {
+    reader.reset();
+    const end = reader.take(bytes, 0);
+    const { method, target, bodyLength, head } = reader;
+    if (end < 0 || bodyLength !== bytes.length - end || bodyLength > limits.bodyBytesMax) return undefined;
+    if (reader.isHttp10 || !reader.isKeptAlive || reader.upgrade) return undefined;
+    const headers: IncomingHttpHeaders = {};
+    for (let index = 0; index < head.fieldCount; index++) {
+      const name = head.nameAt(index);
+      if (headers[name] !== undefined || isUnusual(name)) return undefined;
+      headers[name] = head.valueAt(index);
+    }
+    return { method, target, headers, body: bytes.subarray(end) };
+  };
+}
+
+const isUnusual = (name: string): boolean =>
+  name === 'content-encoding' || name === 'expect' || name === 'set-cookie';
+
+/** Returns the status line, and the header that proves which service responds if the status needs it. */
+export function responseStart(status: number, { headers }: RawRequest): string {
+  const addressee = needsAddressee(status) ? headers[addresseeHeader] : undefined;
+  const line = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\n`;
+  return addressee === undefined ? line : `${line}${addresseeHeader}: ${addressee}\r\n`;
+}
+
+let formatted = { second: 0, line: '' };
+
+export function dateLine(): string {
+  const second = Math.floor(Date.now() / 1_000);
+  if (second !== formatted.second) formatted = { second, line: `Date: ${new Date().toUTCString()}\r\n` };
+  return formatted.line;
+}

@@ -1,0 +1,107 @@
+import type { FastifyInstance } from 'fastify';
+import { after, type Clock } from '../../../foundation/host/index.ts';
+import { describeError } from '../../../foundation/std/index.ts';
+import type { Logger } from '../../../foundation/telemetry/index.ts';
+import type { Calls, InstanceState } from '../../../network/calls/index.ts';
+import type { GrpcSide } from '../grpc/grpc.ts';
+import type { ServiceLimits } from '../limits.ts';
+import type { PortListener } from '../port/listener.ts';
+import type { Intake } from '../requests/intake.ts';
+import type { ServiceTelemetry } from '../telemetry/telemetry.ts';
+import type { RegistrySide } from './registration.ts';
+import { within } from './waiting.ts';
+
+/** The parts of a running service that a drain must shut down. */
+export interface DrainParts {
+  readonly clock: Clock;
+  readonly limits: ServiceLimits;
+  /** The port stays open at least this long, for load balancers that do not watch the registry. */
+  readonly delayMs: number;
+  readonly log: Logger;
+  readonly listener: PortListener;
+  readonly intake: Intake;
+  readonly telemetry: ServiceTelemetry;
+  readonly grpc: GrpcSide | undefined;
+  readonly registry: RegistrySide;
+  readonly app: FastifyInstance;
+  readonly linkEndpoints: { delivered(): Promise<void>; close(): Promise<void> } | undefined;
+  readonly calls: Calls;
+  /** The service's own `onDrain` callbacks. */
+  readonly enders: readonly (() => unknown)[];
+  setState(state: InstanceState): void;
+}
+
+/**
+ * Shuts a service down gracefully. It first registers as draining, and refuses new connections only after
+ * callers have had time to notice. Requests in flight, and new ones on open connections, may finish within
+ * `limits.drainTimeoutMs`; the rest is aborted. `timeoutMs` bounds the whole drain.
+ */
+export async function drainService(parts: DrainParts, timeoutMs?: number): Promise<void> {
+  const { clock, limits, log, listener, intake, grpc, registry } = parts;
+  const endMs = clock.nowMs() + (timeoutMs ?? Number.POSITIVE_INFINITY);
+  const atMost = (boundMs: number): number => Math.max(0, Math.min(boundMs, endMs - clock.nowMs()));
+
+  listener.startDraining();
+  parts.setState('draining');
+  log.info('draining', { under_way: inFlight(parts) });
+  // An orphaned process skips the notice period and spends its time on the requests in flight.
+  const isOrphan = timeoutMs !== undefined;
+  const delay = parts.delayMs > 0 && !isOrphan ? after(clock, parts.delayMs) : undefined;
+  if (registry.isAnnounced && !isOrphan) {
+    const { known, stop } = registry.watchersKnow();
+    await within(clock, limits.drainToldMs, known);
+    await attempt(log, within(clock, limits.closeTimeoutMs, stop()));
+    await after(clock, limits.drainNoticeMs);
+  }
+  if (delay !== undefined) await delay;
+
+  const closed = listener.close(isOrphan ? 0 : limits.drainQuietMs);
+  grpc?.stopAccepting();
+  const ending = Promise.allSettled(parts.enders.map((end) => end()));
+  const isDone = await within(
+    clock,
+    atMost(limits.drainTimeoutMs),
+    finished(parts, Promise.all([closed, ending])),
+  );
+  // Closing idle connections loses nothing.
+  if (!isDone && inFlight(parts) > 0) log.warn('cut off', { under_way: inFlight(parts) });
+  grpc?.destroy();
+  listener.destroy();
+  await within(clock, atMost(limits.closeTimeoutMs), closed);
+
+  await attempt(log, within(clock, atMost(limits.closeTimeoutMs), registry.withdraw()));
+  const ended = Promise.all([
+    parts.app.close(),
+    parts.linkEndpoints?.close(),
+    parts.calls.close(),
+    registry.close(),
+  ]);
+  await attempt(log, within(clock, atMost(limits.closeTimeoutMs), ended));
+  intake.close();
+  log.info('stopped');
+  await parts.telemetry.close(atMost(limits.telemetryFlushMs));
+}
+
+function inFlight({ intake, grpc, listener }: DrainParts): number {
+  return intake.inFlight + (grpc?.inFlight ?? 0) + listener.inFlight;
+}
+
+/** Waits for all connections to close, for handlers that outlive their callers, and for links to empty. */
+async function finished(
+  { intake, grpc, linkEndpoints }: DrainParts,
+  closed: Promise<unknown>,
+): Promise<void> {
+  await closed;
+  await new Promise<void>((resolve) => intake.whenIdle(resolve));
+  if (grpc !== undefined) await new Promise<void>((resolve) => grpc.whenIdle(resolve));
+  await linkEndpoints?.delivered();
+}
+
+/** A failure to stop one part must not prevent stopping the others. */
+async function attempt(log: Logger, work: Promise<boolean>): Promise<void> {
+  try {
+    if (!(await work)) log.warn('cut off', { error: 'The service did not close in time.' });
+  } catch (error) {
+    log.error({ status: 'error', error: `The service did not close cleanly: ${describeError(error)}` });
+  }
+}

@@ -1,0 +1,27 @@
+import type { FastifyInstance } from 'fastify';
+import type { InstanceState } from '../../../network/calls/index.ts';
+
+/** Adds `/health` (liveness) and `/ready` (readiness). */
+export function addHealthRoutes(
+  app: FastifyInstance,
+  state: () => InstanceState,
+  database: { readonly isReady: boolean },
+): void {
+  const alive = { status: 'ok' };
+  app.get('/health', () => alive);
+  app.get('/ready', (_request, reply) => {
+    const now = state() === 'ready' && !database.isReady ? 'database unavailable' : state();
+    return reply.code(now === 'ready' ? 200 : 503).send({ status: now });
+  });
+}
+
+/** Paths below it are the platform's own. */
+export const internalPrefix = '/_holdfast/';
+
+/** The path that Prometheus scrapes. */
+export const metricsPath = '/metrics';
+
+/** @internal Paths that are served even when the service is full or paused by a drill. */
+export function isAlwaysAnswered(url: string): boolean {
+  return url === '/health' || url === '/ready' || url === metricsPath || url.startsWith(internalPrefix);
+}

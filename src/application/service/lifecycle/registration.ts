@@ -1,0 +1,204 @@
+import { hostname } from 'node:os';
+import type { Host } from '../../../foundation/host/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { Logger } from '../../../foundation/telemetry/index.ts';
+import type { Discovery, DiscoveryView, Instance, InstanceState } from '../../../network/calls/index.ts';
+import { fixedDiscovery, instanceAt } from '../../../network/calls/serving/index.ts';
+import { newIncarnation } from '../../../network/registry/incarnation/index.ts';
+import type { Announcement, RegistryClient, RegistryEvent } from '../../../network/registry/index.ts';
+import { isLoopback, isWildcard, type ServiceEnvironment } from '../settings/environment.ts';
+import { whenReachable } from './reachable.ts';
+
+/** A service's use of the registry: discovering other services and registering this instance. */
+export class RegistrySide {
+  readonly discovery: Discovery;
+  readonly incarnation: string;
+  readonly #host: Host;
+  readonly #log: Logger;
+  readonly #onListed: () => void;
+  #createClient:
+    | typeof import('../../../network/registry/client/index.ts').createRegistryClient
+    | undefined;
+  #client: RegistryClient | undefined;
+  /** Set while the registration waits for a registry to appear. */
+  #stopWaiting: (() => void) | undefined;
+  #state: InstanceState = 'starting';
+  readonly #env: ServiceEnvironment;
+  /** Set it before `announce`. */
+  metadata: Instance['metadata'];
+  #announcement: Announcement | undefined;
+  #service: string | undefined;
+
+  constructor(options: {
+    readonly host: Host;
+    readonly env: ServiceEnvironment;
+    readonly log: Logger;
+    readonly addresses: Addresses;
+    readonly discovery?: Discovery | undefined;
+    /** Called when a registry lists the instance. */
+    readonly onListed: () => void;
+  }) {
+    const { host, env, log, addresses, onListed } = options;
+    this.#host = host;
+    this.#env = env;
+    this.incarnation = newIncarnation(host);
+    this.#log = log;
+    this.#onListed = onListed;
+    this.discovery = discoveryOf(addresses, () => options.discovery ?? this.#client?.discovery);
+  }
+
+  /**
+   * Loads the registry client. If the service only registers, and at the default address, there may be no
+   * registry. In that case `announce` loads the client once a registry listens there.
+   */
+  async open({ isNeededNow }: { readonly isNeededNow: boolean }): Promise<void> {
+    const { registries, clusterKey: key, variables } = this.#env;
+    if (registries.length === 0 || (!isNeededNow && !variables.HOLDFAST_REGISTRY?.trim())) return;
+    const observe = (event: RegistryEvent): void => {
+      report(event, this.#log);
+      if (event.type === 'registered') this.#onListed();
+    };
+    this.#createClient = (await import('../../../network/registry/client/index.ts')).createRegistryClient;
+    this.#client = this.#createClient({ host: this.#host, registries, key, observe });
+  }
+
+  get isAnnounced(): boolean {
+    return this.#announcement !== undefined || this.#stopWaiting !== undefined;
+  }
+
+  announce(service: string, id: string, port: number, state: InstanceState): void {
+    const [registry] = this.#env.registries;
+    this.#state = state;
+    if (this.#client === undefined && registry !== undefined) {
+      this.#log.info('will register once a registry listens', { registry });
+      this.#stopWaiting = whenReachable(this.#host.clock, registry, async () => {
+        await this.open({ isNeededNow: true });
+        if (this.#stopWaiting === undefined) await this.close();
+        else this.announce(service, id, port, this.#state);
+      });
+      return;
+    }
+    this.#service = service;
+    const host = announcedHost(this.#env);
+    const { incarnation } = this;
+    const { weight, zone } = this.#env;
+    const instance = { id, incarnation, host, port, state, weight, zone, metadata: this.metadata };
+    this.#announcement = this.#client?.announce(instance, service);
+  }
+
+  setState(state: InstanceState): void {
+    this.#state = state;
+    this.#announcement?.setState(state);
+  }
+
+  /**
+   * Watches each registry separately, because they need not know of each other. `known` resolves when each
+   * one shows the instance as not ready, does not list it, or is unreachable. A refused connection counts at
+   * once. A registry that is silent or keeps showing the instance as ready is waited for, so bound the wait
+   * and then call `stop`.
+   */
+  watchersKnow(): { readonly known: Promise<unknown>; stop(): Promise<unknown> } {
+    const service = this.#service;
+    const createRegistryClient = this.#createClient;
+    if (createRegistryClient === undefined || service === undefined) {
+      return { known: Promise.resolve(), stop: () => Promise.resolve() };
+    }
+    const { registries, clusterKey: key } = this.#env;
+    const host = this.#host;
+    const clients = registries.map((registry) =>
+      createRegistryClient({ host, registries: [registry], key }),
+    );
+    const known = clients.map(({ discovery }) => this.#watchersOf(discovery, service));
+    return {
+      known: Promise.all(known),
+      stop: () => Promise.all(clients.map((client) => client.close())),
+    };
+  }
+
+  /** Deregisters within a second, whether or not the registry responds. */
+  withdraw(): Promise<void> {
+    this.#stopWaiting?.();
+    this.#stopWaiting = undefined;
+    const announcement = this.#announcement;
+    this.#announcement = undefined;
+    if (announcement === undefined) return Promise.resolve();
+    return new Promise((resolve) => announcement.withdraw(() => resolve()));
+  }
+
+  async close(): Promise<void> {
+    await this.#client?.close();
+  }
+
+  /** Resolves once watchers of `discovery` no longer see this instance as ready. */
+  #watchersOf(discovery: Discovery, service: string): Promise<void> {
+    return new Promise((resolve) => {
+      discovery.watch(service, (view) => {
+        if (view.status === 'asking') return;
+        const instances = view.status === 'known' ? view.instances : [];
+        const mine = instances.find(({ incarnation }) => incarnation === this.incarnation);
+        if (mine?.state !== 'ready') resolve();
+      });
+    });
+  }
+}
+
+/** Base URLs by service: `{ 'echo-a': 'http://127.0.0.1:8080' }`. Undefined uses the registry. */
+export type Addresses = Readonly<Record<string, string | undefined>>;
+
+/** Resolves services with a fixed address directly, and all others through the registry. */
+function discoveryOf(addresses: Addresses, registered: () => Discovery | undefined): Discovery {
+  const instances: Record<string, readonly Instance[]> = {};
+  for (const [service, address] of Object.entries(addresses)) {
+    if (address !== undefined) instances[service] = [parseAddress(service, address)];
+  }
+  const fixed = fixedDiscovery(instances);
+  return {
+    watch: (service: string, listener: (view: DiscoveryView) => void) =>
+      (Object.hasOwn(instances, service) ? fixed : (registered() ?? fixed)).watch(service, listener),
+  };
+}
+
+function parseAddress(service: string, address: string): Instance {
+  try {
+    return instanceAt(service, address);
+  } catch (cause) {
+    const text = `The address of ${service} must look like http://127.0.0.1:8080, not "${address}".`;
+    throw new HoldfastError('invalid_argument', text, { cause });
+  }
+}
+
+/**
+ * Returns the host to register. A wildcard address becomes loopback if all registries are on this machine,
+ * and the host name otherwise. @internal
+ */
+export function announcedHost({ host, advertiseHost, registries }: ServiceEnvironment): string {
+  if (advertiseHost !== undefined) return advertiseHost;
+  if (!isWildcard(host)) return host;
+  const isLocal = registries.every((registry) => isLoopback(new URL(registry).hostname));
+  return isLocal ? '127.0.0.1' : hostname();
+}
+
+function report(event: RegistryEvent, log: Logger): void {
+  switch (event.type) {
+    case 'registered':
+      log.info('registered', { registry: event.registry, again: event.again ? true : undefined });
+      return;
+    case 'announce-failed':
+      log.warn({ registry: event.registry, error: `Not registered, trying on: ${event.why}` });
+      return;
+    case 'key-refused':
+      log.error({ registry: event.registry, error: `The registry refuses our CLUSTER_KEY: ${event.why}` });
+      return;
+    case 'superseded':
+      log.error({ registry: event.registry, error: `Not registered any more: ${event.why}` });
+      return;
+    case 'watch-lost': {
+      const news = `The registry says nothing of ${event.service}`;
+      const error = `${news}, whose last known instances are used: ${event.why}`;
+      log.warn({ registry: event.registry, error });
+      return;
+    }
+    default:
+      log.debug(event.type, { registry: event.registry });
+  }
+}

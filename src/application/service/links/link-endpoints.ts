@@ -1,0 +1,251 @@
+import type { Socket } from 'node:net';
+import { keyHeaders } from '../../../foundation/cluster-key/index.ts';
+import type { Address, Connection, ConnectionHandlers } from '../../../foundation/host/index.ts';
+import {
+  AssertionFailure,
+  authorityOf,
+  envelopeType,
+  ignore,
+  must,
+  readAddress,
+  userHeader,
+} from '../../../foundation/std/index.ts';
+import { withPeerIdentity } from '../../../foundation/tls/index.ts';
+import {
+  CallContext,
+  callLimits,
+  callLinkLimits,
+  currentContext,
+  encodeResponse,
+  forwardMetadata,
+  type LinkRequestLines,
+  linkKinds,
+  linkMetadata,
+  readAttempt,
+  runInContext,
+  tooLargeStatus,
+} from '../../../network/calls/serving/index.ts';
+import {
+  type Link,
+  type LinkStream,
+  Links,
+  linkMagic,
+  type Reply,
+  type StreamHandlers,
+} from '../../../network/link/index.ts';
+import { callerCheck } from '../access/callers.ts';
+import { defaultErrorBody, toErrorResponse } from '../errors.ts';
+import { paramsOf, queryOf, suspiciousBody } from '../requests/endpoint-router.ts';
+import type { Endpoint, EndpointHeaders, EndpointRequest } from '../requests/endpoints.ts';
+import type { Serving } from '../requests/serving.ts';
+import { ForwardedRequests, refuseForwarded } from './forwarded-requests.ts';
+import { LinkDelivery } from './link-delivery.ts';
+
+export interface LinkEndpointsOptions extends Serving {
+  readonly clusterKey: string | undefined;
+  /** Whether gateways may forward their clients' requests. */
+  readonly takesForwarded: boolean;
+}
+
+const empty = {};
+const typedHeaders = { accept: envelopeType };
+
+/**
+ * Serves endpoints over links, with the admission, deadlines, traces and metrics of HTTP. The handshake has
+ * checked the cluster key. Whatever is unusual is refused unexecuted, and the caller sends it over HTTP, so
+ * that error responses have one source.
+ */
+export class LinkEndpoints {
+  readonly magic = linkMagic;
+  /** What the instance registers with, once it has started. */
+  metadata: typeof linkMetadata | undefined;
+  readonly #options: LinkEndpointsOptions;
+  readonly #routes: ReadonlyMap<string, Endpoint>;
+  /** Each calling service has links of its own, so that none can take the place of another's. */
+  readonly #links = new Map<string | undefined, Links>();
+  readonly #delivery: LinkDelivery;
+  readonly #forwarded: ForwardedRequests | undefined;
+  /** The addresses and the caller of each accepted connection. */
+  readonly #sockets = new WeakMap<object, EndpointRequest['socket']>();
+  #registered: { readonly address: string; readonly session: string } | undefined;
+  #isDraining = false;
+
+  constructor(endpoints: readonly Endpoint[], options: LinkEndpointsOptions) {
+    this.#options = options;
+    const delivery = new LinkDelivery(options);
+    this.#delivery = delivery;
+    if (options.takesForwarded)
+      this.#forwarded = new ForwardedRequests(endpoints, { ...options, delivery });
+    const served = endpoints.filter(({ needsHttp }) => !needsHttp);
+    this.#routes = new Map(
+      served.map((endpoint) => [`${endpoint.method} ${endpoint.path}`, guarded(endpoint)]),
+    );
+  }
+
+  /** `registered` is the address that callers dial. */
+  start(registered: Address, session: string): void {
+    const address = authorityOf(registered);
+    if (readAddress(address) === undefined) return;
+    this.metadata = { ...linkMetadata, ...(this.#forwarded && forwardMetadata) };
+    this.#registered = { address, session };
+  }
+
+  accept(connection: Connection, caller: string | undefined, tcp: Socket): ConnectionHandlers {
+    const registered = this.#registered;
+    if (registered === undefined || this.#isDraining) {
+      connection.destroy();
+      return { received: ignore, closed: ignore };
+    }
+    const { host, clusterKey } = this.#options;
+    const socket = withPeerIdentity({}, caller);
+    const request = (link: Link, kind: number, payload: Uint8Array, reply: Reply): void => {
+      if (kind !== linkKinds.call || !this.#admit(link, payload, reply, socket)) reply.refuse('Use HTTP.');
+    };
+    const listener = { up: ignore, down: ignore, message: ignore, request, stream: this.#acceptStream };
+    const options = { host, ...registered, clusterKey, listener, limits: callLinkLimits };
+    const links = this.#links.get(caller) ?? new Links(options);
+    this.#links.set(caller, links);
+    const handlers = links.accept(connection);
+    const { remoteAddress, localAddress, localPort } = tcp;
+    this.#sockets.set(handlers, withPeerIdentity({ remoteAddress, localAddress, localPort }, caller));
+    return handlers;
+  }
+
+  drain(): void {
+    this.#isDraining = true;
+    for (const links of this.#links.values())
+      for (const link of links.links()) link.send(linkKinds.goAway, new Uint8Array(0));
+  }
+
+  /** Resolves when the callers have read all responses, or have had enough time for it. */
+  async delivered(): Promise<void> {
+    const links = [...this.#links.values()].flatMap((each) => [...each.links()]);
+    await Promise.all(links.map((link) => this.#delivery.confirm(link)));
+  }
+
+  async close(): Promise<void> {
+    this.#isDraining = true;
+    await Promise.all(
+      [...this.#links.values()].map((links) => new Promise<void>((done) => links.close(done))),
+    );
+  }
+
+  readonly #acceptStream = (
+    link: Link,
+    kind: number,
+    { buffer, byteOffset, byteLength }: Uint8Array,
+    stream: LinkStream,
+  ): StreamHandlers | undefined => {
+    const socket = link.handlers && this.#sockets.get(link.handlers);
+    if (kind !== linkKinds.forward || this.#forwarded === undefined) return undefined;
+    if (this.#isDraining || socket === undefined) return refuseForwarded(stream);
+    return this.#forwarded.accept(Buffer.from(buffer, byteOffset, byteLength), stream, socket);
+  };
+
+  #admit(
+    link: Link,
+    { buffer, byteOffset, byteLength }: Uint8Array,
+    reply: Reply,
+    socket: object,
+  ): boolean {
+    const { host, limits, intake, requests } = this.#options;
+    if (this.#isDraining || byteLength > limits.bodyBytesMax) return false;
+    const lines = Buffer.from(buffer, byteOffset, byteLength).toString().split('\n') as LinkRequestLines;
+    const [route, target, timeoutMs, attempt, traceparent, tracestate] = lines;
+    const endpoint = this.#routes.get(route);
+    const request =
+      endpoint && (lines.length === 8 || lines.length === 9)
+        ? this.#parse(endpoint, lines, socket)
+        : undefined;
+    if (endpoint === undefined || request === undefined || !intake.tryEnter()) return false;
+    const startedAtMs = host.clock.nowMs();
+    const leftMs = Math.min(Number(timeoutMs) || 0, callLimits.callTimeoutMsMax);
+    const context = new CallContext({
+      deadlineMs: startedAtMs + leftMs,
+      attempt: attempt === '' ? 1 : readAttempt(attempt),
+      random: host.random,
+      traceparent,
+      tracestate: tracestate || undefined,
+      startTrace: requests?.startTrace,
+    });
+    const state = { headersSent: false };
+    context.endsWith(state);
+    requests?.begins(context);
+    const respond = (status: number, body: string, head?: number | EndpointHeaders): void => {
+      if (state.headersSent) return;
+      state.headersSent = true;
+      abandon.cancel();
+      const response = encodeResponse(status, body, head);
+      const fits = response.length <= callLinkLimits.payloadBytesMax;
+      reply.answer(fits ? response : encodeResponse(tooLargeStatus, ''));
+      this.#delivery.responded(link);
+      requests?.ended({
+        context,
+        method: endpoint.method,
+        route: endpoint.path,
+        target,
+        status,
+        startedAtMs,
+      });
+      intake.leave();
+    };
+    // A handler that never ends must not hold its slot for ever.
+    const abandon = host.clock.setTimer(leftMs + limits.abandonedKeptMs, () => respond(504, ''));
+    void runInContext(context, this.#handle, endpoint, request, respond);
+    return true;
+  }
+
+  readonly #handle = async (
+    endpoint: Endpoint,
+    request: EndpointRequest,
+    respond: (status: number, body: string, head?: number | EndpointHeaders) => void,
+  ): Promise<void> => {
+    try {
+      const { status, headers, body } = await endpoint.handle(request);
+      respond(status, JSON.stringify(body) ?? '', headers);
+    } catch (error) {
+      const { log, onBug } = this.#options;
+      const failure = toErrorResponse(error);
+      must(currentContext(), 'the context of a call').thrown = error;
+      respond(failure.status, JSON.stringify(defaultErrorBody(failure)), failure.retryAfterS);
+      if (error instanceof AssertionFailure) onBug(error);
+      else if (failure.status >= 500) log.error({ endpoint: endpoint.path, status: 'error', error });
+    }
+  };
+
+  #parse(
+    { path: template }: Endpoint,
+    lines: LinkRequestLines,
+    socket: object,
+  ): EndpointRequest | undefined {
+    const [, target, , , , , user, json, key] = lines;
+    if (suspiciousBody.test(json)) return undefined;
+    const headers = {
+      ...typedHeaders,
+      ...(user !== '' && { [userHeader]: user, ...keyHeaders(this.#options.clusterKey) }),
+      ...(key !== undefined && { 'idempotency-key': key }),
+    };
+    try {
+      const body: unknown = json === '' ? undefined : JSON.parse(json);
+      if (target === template && !template.includes(':'))
+        return { params: empty, query: empty, headers, body, socket };
+      const [path = '', search = ''] = target.split('?', 2);
+      const params = paramsOf(template.split('/'), path.split('/'));
+      return { params, query: queryOf(search), headers, body, socket };
+    } catch {
+      return undefined;
+    }
+  }
+}
+
+/** Adds the check of the caller, which over HTTP is part of the route's guard. */
+function guarded(endpoint: Endpoint): Endpoint {
+  const { isInternal, callers } = endpoint;
+  if (!isInternal) return endpoint;
+  const checkCaller = callerCheck(callers?.names, callers?.option);
+  const handle: Endpoint['handle'] = (request) => {
+    checkCaller(request);
+    return endpoint.handle(request);
+  };
+  return { ...endpoint, handle };
+}

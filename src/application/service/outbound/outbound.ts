@@ -1,0 +1,46 @@
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { Calls, CallsOptions, Discovery } from '../../../network/calls/index.ts';
+import type { ServiceDefinition } from '../define.ts';
+import { namesOf, policiesOf } from './calls.ts';
+
+/** The clients through which a service calls others. */
+export interface Outbound {
+  readonly calls: Calls;
+  callsBy(discovery: Discovery): Calls;
+  /** `calls`, and all that `callsBy` has returned. */
+  readonly all: readonly Calls[];
+}
+
+/** Loads the client, unless the definition says that the service makes no calls. */
+export async function openOutbound(
+  definition: ServiceDefinition,
+  options: CallsOptions,
+): Promise<Outbound> {
+  if (definition.calls === false) return noOutbound;
+  const { createCalls } = await import('../../../network/calls/index.ts');
+  const { upstreams = [] } = definition;
+  const calls = createCalls({ ...options, policies: policiesOf(upstreams) });
+  for (const upstream of namesOf(upstreams)) calls.prepare(upstream);
+  const all = [calls];
+  const callsBy = (discovery: Discovery): Calls => {
+    const own = createCalls({ ...options, discovery, zone: undefined });
+    all.push(own);
+    return own;
+  };
+  return { calls, callsBy, all };
+}
+
+function refuse(): never {
+  const text = 'This service is defined with calls: false. Remove that to call other services.';
+  throw new HoldfastError('failed_precondition', text, { retryable: false });
+}
+
+const idle: Partial<Calls> = { explain: () => [], close: async () => {} };
+
+export const noOutbound: Outbound = {
+  calls: new Proxy(idle as Calls, {
+    get: (target, name) => (name === 'then' ? undefined : (Reflect.get(target, name) ?? refuse)),
+  }),
+  callsBy: refuse,
+  all: [],
+};

@@ -1,0 +1,164 @@
+import type { Socket } from 'node:net';
+import type { Clock, Timer } from '../../../foundation/host/index.ts';
+import type { ClientErrors } from '../http/client-errors.ts';
+import type { ServiceLimits } from '../limits.ts';
+
+const use = Symbol('use');
+
+/** The usage is stored on the socket, which avoids a map lookup. */
+type UsedSocket = Socket & { [use]?: ConnectionUse };
+
+/**
+ * The usage of one connection. Invariant: `responses` <= `last` <= `read` once `last` is set. Later requests
+ * are not handled, because the client has been told that no response follows.
+ */
+export class ConnectionUse {
+  /** Requests read, each with its number: 1 for the first. */
+  read = 0;
+  responses = 0;
+  /** The number of the request whose response has `Connection: close`. */
+  last = Number.POSITIVE_INFINITY;
+  quietSinceMs: number;
+  /** Bytes read when the connection became idle, so that a partial request does not look like silence. */
+  quietBytes = 0;
+  /** HTTP/2 ends a connection in its own way. */
+  isHttp2 = false;
+  /** An `HttpFront` has handed the connection to the Fastify app for one request. */
+  isLent = false;
+  timer: Timer | undefined;
+
+  constructor(acceptedAtMs: number) {
+    this.quietSinceMs = acceptedAtMs;
+  }
+}
+
+export interface ConnectionsOptions {
+  readonly clock: Clock;
+  readonly limits: ServiceLimits;
+  readonly clientErrors: ClientErrors;
+}
+
+/** Tracks the connections of a port and closes them during a drain, never with a request in flight. */
+export class Connections {
+  readonly #options: ConnectionsOptions;
+  readonly #sockets = new Set<UsedSocket>();
+  /** The total number of accepted connections. */
+  accepted = 0;
+  #empty: (() => void)[] = [];
+  /** How long a connection has to be quiet to be closed; undefined while the port is open. */
+  #quietMs: number | undefined;
+
+  constructor(options: ConnectionsOptions) {
+    this.#options = options;
+  }
+
+  add(socket: UsedSocket): void {
+    const { clock } = this.#options;
+    const mine = new ConnectionUse(clock.nowMs());
+    socket[use] = mine;
+    this.#sockets.add(socket);
+    this.accepted += 1;
+    socket.once('close', () => this.release(socket));
+    if (this.#quietMs !== undefined) this.#closeWhenQuiet(socket, mine);
+  }
+
+  /** Stops tracking a socket that closed or was handed to another owner. */
+  release(socket: UsedSocket): void {
+    socket[use]?.timer?.cancel();
+    this.#sockets.delete(socket);
+    if (this.#sockets.size === 0) for (const done of this.#empty.splice(0)) done();
+  }
+
+  /** Marks an HTTP/2 connection, which ends its own write side when done and then waits for the peer. */
+  isHttp2(socket: UsedSocket): void {
+    const mine = socket[use];
+    if (mine === undefined) return;
+    mine.isHttp2 = true;
+    mine.timer?.cancel();
+    const { clock, limits } = this.#options;
+    socket.once('finish', () => {
+      mine.timer = clock.setTimer(limits.lingerMs, () => socket.destroy());
+    });
+  }
+
+  isLent(socket: UsedSocket): void {
+    const mine = socket[use];
+    if (mine !== undefined) mine.isLent = true;
+  }
+
+  /** Counts a request that node:http does not read. */
+  requested(socket: UsedSocket): void {
+    const mine = socket[use];
+    if (mine !== undefined) mine.read += 1;
+  }
+
+  useOf(socket: UsedSocket): ConnectionUse | undefined {
+    return socket[use];
+  }
+
+  /** Records that an HTTP/1.1 response was handed to the kernel. */
+  responded(socket: UsedSocket): void {
+    const mine = socket[use];
+    if (mine === undefined) return;
+    mine.responses += 1;
+    if (mine.responses < mine.read) return;
+    mine.quietBytes = socket.bytesRead;
+    if (this.#quietMs === undefined) return;
+    mine.quietSinceMs = this.#options.clock.nowMs();
+    this.#closeWhenQuiet(socket, mine);
+  }
+
+  /** Starts measuring idle time from now, because a connection in use may be reused at any moment. */
+  startDraining(): void {
+    const nowMs = this.#options.clock.nowMs();
+    for (const { [use]: mine } of this.#sockets) if (mine !== undefined) mine.quietSinceMs = nowMs;
+  }
+
+  /**
+   * Closes each connection once it has been idle for `quietMs`. A request that arrives before then is served
+   * with `Connection: close`.
+   */
+  closeQuiet(quietMs: number): void {
+    this.#quietMs = quietMs;
+    for (const socket of this.#sockets) {
+      const mine = socket[use];
+      if (mine !== undefined && mine.responses === mine.read) this.#closeWhenQuiet(socket, mine);
+    }
+  }
+
+  /** Resolves when there is no connection. */
+  whenEmpty(): Promise<void> {
+    if (this.#sockets.size === 0) return Promise.resolve();
+    return new Promise((resolve) => this.#empty.push(resolve));
+  }
+
+  destroy(): void {
+    for (const socket of this.#sockets) socket.destroy();
+  }
+
+  #closeWhenQuiet(socket: UsedSocket, mine: ConnectionUse): void {
+    if (mine.isHttp2 || mine.last < Number.POSITIVE_INFINITY) return;
+    const { clock } = this.#options;
+    const delayMs = Math.max(0, mine.quietSinceMs + (this.#quietMs ?? 0) - clock.nowMs());
+    this.#after(delayMs, socket, mine);
+  }
+
+  #after(delayMs: number, socket: UsedSocket, mine: ConnectionUse): void {
+    mine.timer?.cancel();
+    // Input that arrived while this process was busy is read before the idle check.
+    const look = (): void => void setImmediate(() => this.#closeIfQuiet(socket, mine));
+    mine.timer = this.#options.clock.setTimer(delayMs, look);
+  }
+
+  #closeIfQuiet(socket: UsedSocket, mine: ConnectionUse): void {
+    if (socket.destroyed || mine.isHttp2 || mine.responses < mine.read) return;
+    if (socket.bytesRead === mine.quietBytes) {
+      mine.last = mine.read;
+      this.#options.clientErrors.closeGently(socket);
+      return;
+    }
+    // A partial request, or the rest of one that got an early response, may still complete.
+    mine.quietBytes = socket.bytesRead;
+    this.#after(this.#options.limits.lingerMs, socket, mine);
+  }
+}

@@ -1,0 +1,61 @@
+import { once } from 'node:events';
+import { type AddressInfo, connect, type Server } from 'node:net';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+
+/** Listens and returns the port, which is a free one for 0. Throws `failed_precondition` with a remedy. */
+export async function openPort(
+  server: Server,
+  place: { readonly host: string; readonly port: number; readonly reusePort?: boolean | undefined },
+): Promise<number> {
+  const { host, port, reusePort = false } = place;
+  try {
+    server.listen({ host, port, reusePort });
+    await once(server, 'listening');
+  } catch (cause) {
+    throw new HoldfastError('failed_precondition', whyNot(cause, host, port), { cause });
+  }
+  return (server.address() as AddressInfo).port;
+}
+
+/**
+ * Throws as `openPort` would if the port is in use. It does not open the port even briefly, because a caller
+ * would mistake that for the service.
+ */
+export async function checkPort(host: string, port: number, withinMs: number): Promise<void> {
+  const isTaken = await new Promise<boolean>((resolve) => {
+    const socket = connect({ host, port, timeout: withinMs });
+    const settle = (hasResponse: boolean): void => {
+      resolve(hasResponse);
+      socket.destroy();
+    };
+    // Without a listener, a socket can connect to itself.
+    socket.once('connect', () => settle(socket.localPort !== port));
+    socket.once('timeout', () => settle(false));
+    socket.on('error', () => settle(false));
+  });
+  if (isTaken) throw new HoldfastError('failed_precondition', whyNot({ code: 'EADDRINUSE' }, host, port));
+}
+
+/** `http://127.0.0.1:8080` */
+export function addressOf(host: string, port: number): string {
+  return host.includes(':') ? `http://[${host}]:${port}` : `http://${host}:${port}`;
+}
+
+function whyNot(cause: unknown, host: string, port: number): string {
+  const where = `${host}:${port}`;
+  const texts: Readonly<Record<string, string>> = {
+    EADDRINUSE: `Port ${port} is already in use: another process listens on ${where}. Stop it, or set PORT.`,
+    EACCES: `Port ${port} is not allowed to this user: choose one above 1023 with PORT.`,
+    EADDRNOTAVAIL: `${host} is not an address of this machine: set HOST to one that is.`,
+    ENOTFOUND: `${host} is not a known host name: set HOST to an address of this machine.`,
+  };
+  const { code = '' } = cause as NodeJS.ErrnoException;
+  return texts[code] ?? `The service cannot listen on ${where}.`;
+}
+
+export function checkRealHost({ isSimulated }: { readonly isSimulated?: boolean | undefined }): void {
+  if (isSimulated !== true) return;
+  const text =
+    'startService opens a real socket: on a simulated host, use simulate() of holdfast/simulate.';
+  throw new HoldfastError('failed_precondition', text);
+}

@@ -1,0 +1,46 @@
+import type { Socket } from 'node:net';
+import type { Connection, ConnectionHandlers, Network } from '../../../foundation/host/index.ts';
+import { assert, describeError } from '../../../foundation/std/index.ts';
+import type { Logger } from '../../../foundation/telemetry/index.ts';
+import { callerOf } from '../../../foundation/tls/index.ts';
+import { type Callers, callerCheck } from '../access/callers.ts';
+
+/** A custom protocol beside HTTP, which gets the connections that begin with `magic`. */
+export interface OwnProtocol {
+  readonly magic: Uint8Array;
+  /** Takes the connection, its first bytes put back. */
+  readonly take: (socket: Socket) => void;
+}
+
+export type AcceptFrom = (connection: Connection, caller: string | undefined) => ConnectionHandlers;
+
+/** Also gets the socket, to read its addresses. */
+export type AcceptSocket = (...args: [...Parameters<AcceptFrom>, socket: Socket]) => ConnectionHandlers;
+
+/** Hands the connections of the listed services to `accept`, and closes the others. */
+export function ownProtocol(options: {
+  readonly magic: Uint8Array;
+  readonly callers: Callers | undefined;
+  readonly accept: AcceptSocket;
+  readonly network: Network;
+  readonly log: Logger;
+}): OwnProtocol {
+  const { magic, callers, accept, network, log } = options;
+  assert(network.adopt !== undefined, 'the host has sockets');
+  const checkCaller = callerCheck(callers, 'allow.connections');
+  /** A refused peer keeps dialling, so each is logged once. */
+  const refused = new Set<string | undefined>();
+  const take = (socket: Socket): void => {
+    const caller = callerOf({ socket });
+    try {
+      checkCaller({ socket });
+    } catch (error) {
+      if (!refused.has(caller)) log.warn({ error: describeError(error) });
+      refused.add(caller);
+      socket.destroy();
+      return;
+    }
+    network.adopt?.(socket, (connection) => accept(connection, caller, socket));
+  };
+  return { magic, take };
+}

@@ -1,0 +1,26 @@
+import { assert } from '../../../foundation/std/index.ts';
+
+/**
+ * Limits the HTTP requests and gRPC calls in flight together. Platform endpoints (health, drills) are exempt,
+ * because they matter most when the service is overloaded.
+ */
+export class Admission {
+  readonly #placesMax: number;
+  #taken = 0;
+
+  constructor(placesMax: number) {
+    this.#placesMax = placesMax;
+  }
+
+  /** Returns false if the service is full. After true, call `leave` exactly once. */
+  tryEnter(): boolean {
+    if (this.#taken >= this.#placesMax) return false;
+    this.#taken += 1;
+    return true;
+  }
+
+  leave(): void {
+    this.#taken -= 1;
+    assert(this.#taken >= 0, 'a place is given back once');
+  }
+}

@@ -1,0 +1,20 @@
+import type { Host } from '../../../foundation/host/index.ts';
+import type { AssertionFailure } from '../../../foundation/std/index.ts';
+import type { Logger } from '../../../foundation/telemetry/index.ts';
+import type { ErrorBody } from '../errors.ts';
+import type { ServiceLimits } from '../limits.ts';
+import type { RequestTelemetry } from '../telemetry/requests.ts';
+import type { Intake } from './intake.ts';
+
+/** What all protocols of a service's port share. */
+export interface Serving {
+  readonly host: Host;
+  readonly limits: ServiceLimits;
+  readonly intake: Intake;
+  /** Records each request that ends, except those of the platform's endpoints. */
+  readonly requests?: RequestTelemetry | undefined;
+  readonly errorBody: ErrorBody;
+  readonly log: Logger;
+  /** Called with a failed assertion of a handler. */
+  readonly onBug: (error: AssertionFailure) => void;
+}
