@@ -60,7 +60,9 @@ function start(
   const onMessage = (message: unknown): void => {
     const { state, listed } = message as { readonly state?: string; readonly listed?: boolean };
     isReady ||= state === 'ready';
-    if (state === 'ready' && listed !== false) onFirstReady?.();
+    if (state !== 'ready' || listed === false) return;
+    world.restarting.delete(name);
+    onFirstReady?.();
   };
   const onExit = (code: number): void => {
     // A fault can keep an instance from starting again. It is then restarted, like one that has crashed.
@@ -82,6 +84,7 @@ function start(
   if (program.service !== infrastructure.registry) world.fallible.add(process);
   process.onCrash.add(() => {
     const delayMs = world.faults.findLast(({ kind }) => kind === 'crash')?.durationMs ?? 0;
+    world.restarting.add(name);
     world.busy(delayMs);
     world.scheduler.after(delayMs + 50, () => {
       world.tell({ type: 'note', from: name, text: 'restarts' });

@@ -25,6 +25,7 @@ export class Traffic {
     const isQuiet =
       Object.hasOwn(infrastructure, sender.name) || Object.hasOwn(infrastructure, receiver.name);
     const message = bytes === undefined || isQuiet ? undefined : this.#read(from, bytes);
+    if (message !== undefined) world.lastSenders.set(receiver.name, sender);
     const pair =
       sender.name < receiver.name ? `${sender.name} ${receiver.name}` : `${receiver.name} ${sender.name}`;
     const fate = message && this.#disturb(from, message, pair);

@@ -2,6 +2,7 @@ import { crc32 } from 'node:zlib';
 import { Prng } from '../../foundation/std/index.ts';
 import { type Scheduler, Universe, type VirtualProcess } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
+import { describePoint, type FaultPoint, isPlatformTable } from './points.ts';
 import { Traffic } from './traffic.ts';
 
 export const faultKinds = [
@@ -28,7 +29,7 @@ export interface Fault {
 
 export interface StoryEvent {
   readonly atMs: number;
-  readonly type: 'request' | 'response' | 'commit' | 'fault' | 'note';
+  readonly type: 'request' | 'response' | 'read' | 'commit' | 'fault' | 'note';
   readonly from: string;
   readonly to?: string | undefined;
   readonly text: string;
@@ -44,6 +45,16 @@ export class World {
   readonly faults: Fault[] = [];
   /** The processes that can crash, stall or have a wrong clock. */
   readonly fallible = new Set<VirtualProcess>();
+  /** The names of the instances that have crashed and are not ready again. */
+  readonly restarting = new Set<string>();
+  /** The process that last sent a message to each process, by the receiver's name. */
+  readonly lastSenders = new Map<string, VirtualProcess>();
+  /** Whether points should have their `site`, which is too slow to find in every run. */
+  needsSites = false;
+  /** Lets the explorer see each point, and hold the work there until the promise resolves. */
+  onPoint: ((process: VirtualProcess, point: FaultPoint) => Promise<void> | undefined) | undefined;
+  /** Set by the explorer at the point before a commit or an outside request, to make that one fail. */
+  forcedFailure: 'rollback' | 'lost' | '500' | undefined;
   faultsUntilMs = 0;
   /** When the last write happened, or the last injected fault ends, whichever is later. */
   busyUntilMs = 0;
@@ -101,6 +112,34 @@ export class World {
     this.busy(durationMs);
     this.tell({ type: 'fault', from: who, text: describe(fault) });
     return fault;
+  }
+
+  /**
+   * Reports that a process has reached a point. Its work must wait for the promise, if there is one. The
+   * process may have crashed or be paused afterwards.
+   */
+  reach(process: VirtualProcess, point: FaultPoint): Promise<void> | undefined {
+    const { kind, phase, tables, detail, site } = point;
+    const isPolling = kind === 'read' && (tables.length === 0 || tables.some(isPlatformTable));
+    if (isPolling) return undefined;
+    if (kind !== 'read') this.busy();
+    if (!this.fallible.has(process)) return undefined;
+
+    if (phase === 'after' && kind !== 'request') {
+      const text = `${kind === 'read' ? 'reads' : 'commits to'} ${tables.join(', ')}`;
+      this.tell({ type: kind, from: process.name, text: site ? `${text} (${site})` : text, detail });
+    }
+    if (!process.isAlive) return undefined;
+    // Messages have random faults of their own.
+    if (kind !== 'request') this.point(process, describePoint(point));
+    return this.onPoint?.(process, point);
+  }
+
+  /** Returns the failure that the explorer has chosen for the point just reached, once. */
+  takeForcedFailure(): World['forcedFailure'] {
+    const failure = this.forcedFailure;
+    this.forcedFailure = undefined;
+    return failure;
   }
 
   /** A point at which the process may crash or stall, or its clock may jump. */

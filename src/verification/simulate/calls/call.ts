@@ -1,0 +1,106 @@
+import type { JsonSchema } from '../../../application/api/schemas/index.ts';
+import type { Prng } from '../../../foundation/std/index.ts';
+import type { Run } from '../run.ts';
+import type { Tables } from '../tables/store.ts';
+
+/** Who makes a call. Reports show only the name. */
+export interface Caller {
+  readonly name: string;
+  /** A token that an earlier response carried. */
+  readonly token?: string | undefined;
+  readonly cookies?: Readonly<Record<string, string>> | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** The user, for a service that trusts its gateway. */
+  readonly user?: { readonly id: string | number } | undefined;
+}
+
+/** Where a call is sent. */
+export interface Destination {
+  readonly run: Run;
+  /** Whether the call must go to `address`, once. Otherwise it may use a gateway and be retried. */
+  readonly isDirect: boolean;
+  /** The base URL of the chosen instance of a service. */
+  address(service: string): string;
+}
+
+export interface Reply {
+  /** The HTTP status, or 0 if no response arrived. */
+  readonly status: number;
+  /** The name of a failure, such as `not_found`. The default is the status. */
+  readonly reason?: string | undefined;
+  readonly body?: unknown;
+  /** The cookies that the response set. */
+  readonly cookies?: Readonly<Record<string, string>> | undefined;
+}
+
+export interface CallableOperation {
+  /** Unique, such as `orders.place` or `POST /orders`. */
+  readonly name: string;
+  readonly service: string;
+  readonly method: string;
+  /** Whether the application declares that a repeated call has no further effect. */
+  readonly isIdempotent?: boolean | undefined;
+  /** Runs in the client's simulated process. A rejection counts as a reply with status 0. */
+  send(call: Call, destination: Destination): Promise<Reply>;
+}
+
+/** An HTTP operation for which calls can be generated. */
+export interface DescribedOperation extends CallableOperation {
+  /** Such as `/carts/:id/items` or `/carts/{id}/items`. Its words say what kind of thing an id names. */
+  readonly path: string;
+  /** Describes `Call.input`, in any nesting. References point into its `$defs`. */
+  readonly input?: JsonSchema | undefined;
+  /** Describes `Call.headers`. */
+  readonly headers?: JsonSchema | undefined;
+  readonly auth: 'none' | 'optional' | 'required';
+  /** Only other services call it, so it is explored apart from the public operations. */
+  readonly isInternal?: boolean | undefined;
+  /** Checks the rules that the JSON Schema does not express. */
+  accepts?(input: unknown): Promise<boolean>;
+}
+
+/** When a call is replayed, the random ids and tokens in it are replaced by those of the new run. */
+export interface Call {
+  readonly operation: CallableOperation;
+  /** JSON data. Reports show it, apart from fields that are named like secrets. */
+  readonly input: unknown;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  readonly caller?: Caller | undefined;
+}
+
+/** A call that has been made, with the rows that it added or changed. */
+export interface Step {
+  readonly call: Call;
+  readonly reply: Reply;
+  readonly written: Tables;
+}
+
+export interface Situation {
+  /** Counts the times that the explorer has started again from the initial state. */
+  readonly walk: number;
+  readonly history: readonly Step[];
+  readonly tables: Tables;
+  /** What the scenario's `setup` returned. */
+  readonly given: unknown;
+  readonly random: Prng;
+  hasSucceeded(operation: string): boolean;
+}
+
+/** Supplies the explorer's calls: from contracts, OpenAPI, a recording or a workload. */
+export interface CallSource {
+  readonly operations: readonly CallableOperation[];
+  /** A script is walked once: its first proposal is always the next step, and the rest race with it. */
+  readonly isScript: boolean;
+  /** Makes a server error that also happens undisturbed a warning. */
+  readonly toleratesServerErrors?: boolean | undefined;
+  /** The calls worth trying in this situation. None ends the walk. Runs outside the simulation. */
+  propose(situation: Situation): Promise<Call[]>;
+}
+
+export const isSuccess = ({ status }: Reply): boolean => status > 0 && status < 400;
+
+/** Whether the caller cannot tell if the call took effect. */
+export const isUnknown = ({ status }: Reply): boolean => status === 0 || status >= 500;
+
+export const outcomeOf = (reply: Reply): string =>
+  isSuccess(reply) ? 'ok' : (reply.reason ?? String(reply.status || 'no response'));

@@ -1,0 +1,52 @@
+/** A place in the work of a process at which it can be held, stalled or crashed. */
+export interface FaultPoint {
+  /** A `request` goes to an outside API. A write that changed no row is a `read`. */
+  readonly kind: 'read' | 'commit' | 'request';
+  /** A read has only a point after it. */
+  readonly phase: 'before' | 'after';
+  /** The tables that were read or written, or the host of the outside API. */
+  readonly tables: readonly string[];
+  /** The statements, for the report. */
+  readonly detail?: string | undefined;
+  /** The process holds a lock on the whole database, so no other write can run here. */
+  readonly isExclusive?: boolean | undefined;
+  /** The application's file and line, such as `store.ts:38`. */
+  readonly site?: string | undefined;
+}
+
+/** For example `after reading vouchers`. */
+export function describePoint({ kind, phase, tables }: FaultPoint): string {
+  const action = { read: 'reading', commit: 'a commit to', request: 'a request to' }[kind];
+  return `${phase} ${action} ${tables.join(', ')}`;
+}
+
+/** Whether a table belongs to Holdfast or to the database, not to the application. */
+export const isPlatformTable = (table: string): boolean =>
+  /^(holdfast_|sqlite_|pg_|pragma_|information_schema|schema_versions$)/.test(table);
+
+const tableName = /\b(?:from|join|into|(?<!do |for |key )update)\s+(?:only\s+)?((?:"?\w+"?\.)?"?\w+)/gi;
+
+/** The tables that a statement names, in order and without their schemas. */
+export function tablesOf(sql: string): string[] {
+  const names = [...sql.matchAll(tableName)].map(([, name = '']) => name.replaceAll('"', ''));
+  return [...new Set(names.map((name) => (isPlatformTable(name) ? name : name.replace(/^\w+\./, ''))))];
+}
+
+const platformFolder = new URL('../../', import.meta.url).pathname;
+const framesMax = 60;
+
+/** The innermost line of the application that the current code was called or is awaited from. */
+export function applicationSite(): string | undefined {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = framesMax;
+  const { stack = '' } = new Error();
+  Error.stackTraceLimit = stackTraceLimit;
+
+  for (const frame of stack.split('\n')) {
+    const isPlatform = frame.includes(platformFolder) && !frame.includes('/testing/fixtures/');
+    if (isPlatform || /node_modules|node:/.test(frame)) continue;
+    const site = /([^/\\]+:\d+):\d+\)?$/.exec(frame)?.[1];
+    if (site !== undefined) return site;
+  }
+  return undefined;
+}

@@ -1,0 +1,28 @@
+export type Row = Readonly<Record<string, unknown>>;
+
+/** The application's rows as JSON data, by `<service>.<table>`. */
+export type Tables = Readonly<Record<string, readonly Row[]>>;
+
+/** Stored state that the explorer compares. Its methods run in the client's simulated process. */
+export interface TableStore {
+  snapshot(): Promise<Tables>;
+  /**
+   * Remembers the state, and returns a function that brings it back. That function resolves to false if it
+   * could not, and the explorer then starts the system afresh.
+   */
+  checkpoint(): Promise<() => Promise<boolean>>;
+  /** Advances the counters of generated ids, which shows the columns that depend on them. */
+  skipIds?(count: number): Promise<void>;
+  /** The columns known to hold generated ids, as `<service>.<table>.<column>`. */
+  readonly idColumns?: readonly string[];
+}
+
+/** Work that goes on after a response. Its methods run in the client's simulated process. */
+export interface BackgroundWork {
+  /** A sentence for each piece of work that is running, due soon or failing. */
+  unfinished(): Promise<string[]>;
+  /** The names of the work that is due much later, such as `job expire of orders`. */
+  timers(): Promise<string[]>;
+  /** Makes that work due now. Does nothing for a name that is not its own. */
+  fire(timer: string): Promise<void>;
+}
