@@ -4,6 +4,7 @@ import { type Engine, engines, openDatabaseOn } from '../../storage/database/eng
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import { runIn, type VirtualProcess } from '../virtual-node/index.ts';
 import { withFaults } from './engine.ts';
+import { engineApplicationName } from './postgres/address.ts';
 import type { World } from './world.ts';
 
 type Open = typeof engines.open;
@@ -34,7 +35,7 @@ export class Databases {
         open(place, { ...options, host: nodeHost({ faultsAllowed: false }) });
       this.#files.set(file, runIn(this.#sqlite, shared));
     }
-    const engine = await (this.#files.get(file ?? '') ?? open(place, options));
+    const engine = await (this.#files.get(file ?? '') ?? open(markedAsEngine(place), options));
     return withFaults(engine, this.#world, process, file !== undefined);
   }
 
@@ -63,6 +64,12 @@ export class Databases {
     for (const opening of this.#files.values())
       await opening.then((engine) => engine.close()).catch(() => {});
   }
+}
+
+function markedAsEngine(place: Opened[0]): Opened[0] {
+  if (!('url' in place)) return place;
+  const separator = place.url.includes('?') ? '&' : '?';
+  return { ...place, url: `${place.url}${separator}application_name=${engineApplicationName}` };
 }
 
 export const sqliteProcess = 'sqlite';

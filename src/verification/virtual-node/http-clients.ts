@@ -69,13 +69,16 @@ export function patchHttpClients(patches: Patches): void {
   patches.replace(timers, 'setFastTimeout', () => setTimeout);
   patches.replace(timers, 'clearFastTimeout', () => clearTimeout);
 
-  // node:http caches the Date header for the whole program.
-  const omitDate = (message: unknown): void => {
-    if (currentProcess() !== undefined)
-      (message as { response: http.ServerResponse }).response.sendDate = false;
+  const onRequest = (message: unknown): void => {
+    const { response } = message as { response: http.ServerResponse };
+    const process = currentProcess();
+    // node:http caches the Date header for the whole program.
+    if (process !== undefined) response.sendDate = false;
+    // As behind a proxy, a client's next request may go to another instance.
+    if (process?.options.machine !== undefined) response.shouldKeepAlive = false;
   };
-  subscribe('http.server.request.start', omitDate);
-  patches.onUndo(() => unsubscribe('http.server.request.start', omitDate));
+  subscribe('http.server.request.start', onRequest);
+  patches.onUndo(() => unsubscribe('http.server.request.start', onRequest));
 }
 
 export function addressOf({ hostname, port, protocol }: URL): { host: string; port: number } {

@@ -3,12 +3,13 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { syncBuiltinESMExports } from 'node:module';
 import { patchClocks } from './clock.ts';
 import { escapes, LeftSimulation } from './escapes.ts';
+import { patchProgramFiles } from './files/program-files.ts';
 import { patchHttpClients } from './http-clients.ts';
 import { patchKeys } from './keys.ts';
 import { limits } from './limits.ts';
 import { Patches } from './patch.ts';
 import { currentProcess, currentThread, runIn } from './process.ts';
-import { patchProcess } from './process-object.ts';
+import { patchMachine, patchProcess } from './process-object.ts';
 import { patchRandom } from './random.ts';
 import { patchSockets } from './sockets.ts';
 import { adoptCryptoJob, adoptZlib, patchFiles, patchWebAssembly } from './thread-pool.ts';
@@ -27,6 +28,8 @@ export function virtualizeNode(extend?: (patches: Patches) => void): Disposable 
     const all = [patchClocks, patchTimers, patchRandom, patchKeys, patchFiles, patchProcess, patchSockets];
     for (const patch of [
       ...all,
+      patchMachine,
+      patchProgramFiles,
       patchHttpClients,
       patchWorkers,
       patchWebAssembly,
@@ -55,6 +58,8 @@ function watchResources(patches: Patches): void {
     if (thread === undefined) return;
     const { process } = thread;
     const { scheduler } = process.universe;
+    if (type === 'TickObject' || type === 'Immediate') process.findSite();
+
     if (type === 'TickObject') scheduler.hasTicks = true;
     else if (type === 'Timeout') adoptTimeout(resource, thread);
     else if (type === 'Immediate' && !process.universe.isOver) adoptImmediate(resource, thread);

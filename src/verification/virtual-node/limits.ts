@@ -1,7 +1,8 @@
+/** The wall clock at the start of a run. */
+export const virtualEpochMs = Date.UTC(2030, 0, 1);
+
 /** Bounds of virtual Node. Times are virtual unless they say otherwise. */
 export const limits = {
-  /** The wall clock at the start of a run: 2030-01-01. */
-  epochMs: Date.UTC(2030, 0, 1),
   /** After this many immediates without time passing, each further one takes a millisecond. */
   immediatesMax: 1_000,
   /** After this many readings of the clock without time passing, each further one takes `busyReadMs`. */
@@ -14,6 +15,10 @@ export const limits = {
   firstFreePort: 40_000,
   /** Real time that an `import()` may take before virtual time goes on without it. */
   importRealMsMax: 20_000,
+  /** Real time that an addon may take to call back. */
+  addonRealMsMax: 20_000,
+  /** Results of bcrypt and argon2 that are kept. */
+  passwordHashesMax: 1_000,
   /** Events between two turns of the real event loop, which keep the rest of the program alive. */
   eventsPerTurn: 20_000,
   closeRoundsMax: 10,

@@ -42,6 +42,9 @@ export class VirtualNetwork {
   readonly carry: Carry;
   /** An address without a listener is known, and refuses connections. Any other is outside the simulation. */
   readonly #listeners = new Map<string, Listener | undefined>();
+  readonly #aliases = new Map<string, () => Address | undefined>();
+  /** May supply a listener for an address that is not known. */
+  intercept: (process: VirtualProcess, address: Address) => Listener | undefined = () => undefined;
   #freePort: number = limits.firstFreePort;
 
   constructor(scheduler: Scheduler, carry: Carry) {
@@ -61,6 +64,20 @@ export class VirtualNetwork {
     return this.#listeners.has(keyOf(address));
   }
 
+  /** Sends each connection to `address` where `choose` says. */
+  alias(address: Address, choose: () => Address | undefined): void {
+    this.reserve(address);
+    this.#aliases.set(keyOf(address), choose);
+  }
+
+  /** On loopback, a program finds its own ports before those of others. */
+  seenFrom(process: VirtualProcess, address: Address): Address {
+    const own = { host: process.name, port: address.port };
+    return process.options.machine !== undefined && isLoopback(address.host) && this.knows(own)
+      ? own
+      : address;
+  }
+
   /** Returns the function that stops listening, or undefined if the address is in use. */
   listen(address: Address, listener: Listener): (() => void) | undefined {
     const key = keyOf(address);
@@ -75,18 +92,25 @@ export class VirtualNetwork {
   }
 
   /** Calls `done` in `process`, with no endpoint if the connection is refused. */
-  connect(process: VirtualProcess, address: Address, done: (endpoint: Endpoint | undefined) => void): void {
-    const listener = this.#listeners.get(keyOf(address));
+  connect(
+    process: VirtualProcess,
+    address: Address,
+    interceptor: Listener | undefined,
+    done: (endpoint: Endpoint | undefined) => void,
+  ): void {
+    const key = keyOf(this.#aliases.get(keyOf(address))?.() ?? address);
+    const listener = interceptor ?? this.#listeners.get(key);
     if (listener === undefined) {
       process.after(1, () => done(undefined));
       return;
     }
     const client = new Endpoint(this, process, this.freePort(), true);
     const server = new Endpoint(this, listener.process, address.port, false);
+    client.site = process.findSite();
     client.peer = server;
     server.peer = client;
     client.signal(() => {
-      const isOpen = this.#listeners.get(keyOf(address)) === listener;
+      const isOpen = (interceptor ?? this.#listeners.get(key)) === listener;
       if (isOpen) listener.process.wake(() => listener.accept(server));
       process.wake(() => done(isOpen ? client : undefined));
     });
@@ -99,6 +123,8 @@ export class Endpoint {
   readonly port: number;
   readonly isClient: boolean;
   peer: Endpoint = this;
+  /** The application's line that caused the last write, if it is known. */
+  site: string | undefined;
   readonly #network: VirtualNetwork;
   #receiver: Receiver | undefined;
   #isReading = false;
@@ -131,6 +157,11 @@ export class Endpoint {
 
   attach(receiver: Receiver): void {
     this.#receiver = receiver;
+  }
+
+  /** Puts bytes back for the next receiver. */
+  unshift(bytes: Buffer): void {
+    this.#inbox.unshift(bytes);
   }
 
   pause(): void {
@@ -199,8 +230,8 @@ export class Endpoint {
   }
 
   #read(): void {
-    const receiver = this.#receiver;
-    while (receiver !== undefined && !this.#isClosed) {
+    while (this.#receiver !== undefined && !this.#isClosed) {
+      const receiver = this.#receiver;
       const isBlocked = !this.#isReading && !(this.#onDrained && this.#inbox.includes('reset'));
       const item = isBlocked ? undefined : this.#inbox.shift();
       if (item === undefined) return;

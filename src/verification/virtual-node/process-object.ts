@@ -3,6 +3,7 @@ import dgram from 'node:dgram';
 import dns from 'node:dns';
 import { readFileSync } from 'node:fs';
 import os from 'node:os';
+import { resolve } from 'node:path';
 import perfHooks from 'node:perf_hooks';
 import { parseEnv } from 'node:util';
 import { escapes, leave } from './escapes.ts';
@@ -23,7 +24,9 @@ export function patchProcess(patches: Patches): void {
     // The program may assign it meanwhile.
     patches.onUndo(() => Reflect.set(process, name, real));
     const set = (value: unknown): void => {
-      real = value;
+      const thread = currentThread();
+      if (thread === undefined) real = value;
+      else if (name === 'env') Object.assign(thread.env, value);
     };
     patches.define(process, name, { get, set });
   };
@@ -39,14 +42,22 @@ export function patchProcess(patches: Patches): void {
   });
   patches.replace(os, 'hostname', (simulated) => () => simulated.name);
   patches.replace(process, 'exit', () => (code) => {
-    currentThread()?.exit(Number(code ?? 0));
+    const thread = currentThread() as Thread;
+    const { events } = thread;
+    thread.events = undefined;
+    events?.emit('exit', Number(code ?? 0));
+    thread.exit(Number(code ?? 0));
     throw new Exited();
   });
   for (const name of ['on', 'once', 'addListener']) patches.replace(process, name, () => () => process);
   patches.replace(process, 'emit', (simulated, emit) => (event, ...args) => {
     if (event !== 'uncaughtException' && event !== 'unhandledRejection')
       return emit.call(process, event, ...args);
-    simulated.uncaught(args[0], currentThread() ?? simulated);
+    simulated.uncaught(
+      args[0],
+      currentThread() ?? simulated,
+      event === 'unhandledRejection' ? args[1] : undefined,
+    );
     return true;
   });
   // A test runner may send these elsewhere, with timers and sockets of its own.
@@ -67,6 +78,38 @@ export function patchProcess(patches: Patches): void {
     });
   });
   refuseAccess(patches);
+}
+
+/** Gives a program its own working folder, and readings that are the same in every run. */
+export function patchMachine(patches: Patches): void {
+  patches.replace(
+    process,
+    'cwd',
+    ({ options }, cwd) =>
+      () =>
+        options.machine?.workingFolder ?? cwd(),
+  );
+  patches.replace(process, 'chdir', ({ options: { machine } }, chdir) => (folder) => {
+    if (machine === undefined) chdir(folder);
+    else machine.workingFolder = resolve(folder);
+  });
+
+  const bytes = 64 * 1024 * 1024;
+  const readings = [
+    [
+      process,
+      'memoryUsage',
+      { rss: bytes, heapTotal: bytes, heapUsed: bytes / 2, external: 0, arrayBuffers: 0 },
+    ],
+    [process, 'cpuUsage', { user: 0, system: 0 }],
+    [os, 'freemem', os.totalmem() / 2],
+    [os, 'loadavg', [0, 0, 0]],
+  ] as const;
+  for (const [target, name, value] of readings) {
+    patches.replace(target, name, ({ options }, read) =>
+      options.machine ? () => structuredClone(value) : read,
+    );
+  }
 }
 
 /** Blocks calls that would leave the simulation. An async hook detects them too, but cannot prevent them. */

@@ -1,4 +1,5 @@
 import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
+import type { EventEmitter } from 'node:events';
 import { crc32 } from 'node:zlib';
 import { Prng } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
@@ -6,7 +7,18 @@ import type { Universe } from './universe.ts';
 
 export type Environment = Record<string, string | undefined>;
 
+/** What a program that knows nothing of Holdfast has to itself, as in a container. */
+export interface Machine {
+  readonly mainFile: string;
+  workingFolder: string;
+  /** Whatever the program writes goes here. */
+  readonly scratchFolder: string;
+  /** Others reach the port under the name of the process. */
+  onListen(port: number): void;
+}
+
 export interface ProcessOptions {
+  readonly machine?: Machine | undefined;
   readonly name: string;
   readonly env: Environment;
   readonly args?: readonly string[] | undefined;
@@ -15,6 +27,8 @@ export interface ProcessOptions {
   /** Receives what the process sends with `process.send`. */
   onMessage?(message: unknown): void;
   onExit?(code: number): void;
+  /** Receives an error that no handler of the process took. Without this, such an error fails the run. */
+  onUncaught?(error: unknown): void;
 }
 
 /** The main thread of a process, or one of its workers. */
@@ -22,6 +36,8 @@ export interface Thread {
   readonly process: VirtualProcess;
   readonly env: Environment;
   isAlive: boolean;
+  /** Has the listeners that a program has added with `process.on`. */
+  events?: EventEmitter | undefined;
   exit(code: number): void;
 }
 
@@ -58,6 +74,7 @@ export class VirtualProcess implements Thread {
   /** Counts the earlier processes of the same name, so that each draws other random numbers. */
   readonly #incarnation: number;
   readonly #startedMs: number;
+  #site: { readonly text: string; readonly atMs: number } | undefined;
   readonly #streams = new Map<string, Prng>();
 
   constructor(universe: Universe, options: ProcessOptions, incarnation: number) {
@@ -96,7 +113,8 @@ export class VirtualProcess implements Thread {
     } catch (error) {
       this.uncaught(error, thread);
     }
-    if (this.usesHttp2) this.universe.scheduler.needsTurn = true;
+    // Node reports an unhandled rejection, which a program may act on, only when a turn ends.
+    if (this.usesHttp2 || this.options.machine !== undefined) this.universe.scheduler.needsTurn = true;
   }
 
   /** Runs `work` now, or when a pause is over. */
@@ -127,8 +145,33 @@ export class VirtualProcess implements Thread {
     });
   }
 
-  uncaught(error: unknown, thread: Thread): void {
-    if (this.isAlive && thread.isAlive) this.universe.scheduler.fail(error);
+  /**
+   * Returns the application's line that the current event has last passed. A driver writes to its socket a
+   * tick after it was called, so this is also called whenever a tick is queued.
+   */
+  findSite(): string | undefined {
+    const atMs = this.universe.scheduler.nowMs;
+    const text = this.universe.siteOnStack();
+    if (text !== undefined) this.#site = { text, atMs };
+    return this.#site?.atMs === atMs ? this.#site.text : undefined;
+  }
+
+  /** `promise` is given for an unhandled rejection. */
+  uncaught(error: unknown, thread: Thread, promise?: unknown): void {
+    if (!this.isAlive || !thread.isAlive) return;
+    const origin = promise === undefined ? 'uncaughtException' : 'unhandledRejection';
+    const emit = (event: string, detail: unknown): boolean =>
+      threads.run(thread, () => thread.events?.emit(event, error, detail) ?? false);
+
+    try {
+      if (promise !== undefined && emit(origin, promise)) return;
+      if (emit('uncaughtException', origin)) return;
+    } catch {
+      // The handler has called `process.exit`, or has failed itself.
+      if (!thread.isAlive) return;
+    }
+    if (this.options.onUncaught === undefined) this.universe.scheduler.fail(error);
+    else this.options.onUncaught(error);
   }
 
   exit(code: number): void {

@@ -66,6 +66,7 @@ export function patchSockets(patches: Patches): void {
       servername: options.servername,
     };
     if (onConnect !== undefined) socket.once('secureConnect', onConnect);
+    if (!socket.connecting) setImmediate(() => socket.emit('secureConnect'));
     return Object.assign(socket, secure).once('connect', () => socket.emit('secureConnect'));
   });
   patches.replace(
@@ -100,7 +101,8 @@ function normalize(args: unknown[]): [Target, AnyFunction | undefined] {
 
 /** Ends the run unless a simulated process or a stand-in has the address. */
 export function requireKnown(process: VirtualProcess, address: Address): void {
-  if (process.universe.network.knows(address)) return;
+  const { network } = process.universe;
+  if (network.knows(network.seenFrom(process, address))) return;
   leave(
     process,
     `connected to ${address.host}:${address.port}`,
@@ -109,15 +111,20 @@ export function requireKnown(process: VirtualProcess, address: Address): void {
 }
 
 function connect(process: VirtualProcess, socket: NodeSocket, { host, port, path }: Target): NodeSocket {
-  if (path)
-    leave(process, `connected to the Unix socket ${path}`, 'use TCP, with a stand-in in `externals`');
-  const address = { host: host || 'localhost', port: Number(port) };
-  requireKnown(process, address);
+  const { network } = process.universe;
+  const address = network.seenFrom(process, { host: path || host || 'localhost', port: Number(port ?? 0) });
+  const interceptor = network.knows(address) ? undefined : network.intercept(process, address);
+  if (interceptor === undefined) {
+    if (path)
+      leave(process, `connected to the Unix socket ${path}`, 'use TCP, with a stand-in in `externals`');
+    requireKnown(process, address);
+  }
+
   const inContext = captureContext();
   const bind = virtualize(process, socket);
   socket.connecting = true;
   socket._unrefTimer();
-  process.universe.network.connect(process, address, (endpoint) =>
+  network.connect(process, address, interceptor, (endpoint) =>
     inContext(() => {
       if (socket.destroyed) return endpoint?.close();
       if (endpoint === undefined)
@@ -135,7 +142,11 @@ function connect(process: VirtualProcess, socket: NodeSocket, { host, port, path
 
 function listen(process: VirtualProcess, server: NodeServer, wanted: Address): NodeServer {
   const { network, cleanUps } = process.universe;
-  const address = { host: wanted.host, port: wanted.port || network.freePort() };
+  const { machine } = process.options;
+  const address = {
+    host: machine === undefined ? wanted.host : process.name,
+    port: wanted.port || network.freePort(),
+  };
   const inContext = captureContext();
   const accept = (endpoint: Endpoint): void => {
     if (server._connections >= (server.maxConnections ?? Number.POSITIVE_INFINITY)) {
@@ -156,6 +167,7 @@ function listen(process: VirtualProcess, server: NodeServer, wanted: Address): N
   }
   server._handle = { close, getsockname: nameOf(() => address.port), ref() {}, unref() {} };
   cleanUps.push(close);
+  machine?.onListen(address.port);
   globalThis.process.nextTick(() => server.emit('listening'));
   return server;
 }
@@ -203,6 +215,7 @@ function virtualize(process: VirtualProcess, socket: NodeSocket): (endpoint: End
       ),
     );
     handle.bytesWritten += bytes.length;
+    if (endpoint?.isClient) endpoint.site = process.findSite() ?? endpoint.site;
     endpoint?.write(bytes, done);
   };
   socket.resetAndDestroy = () => {

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import workerThreads, { type WorkerOptions } from 'node:worker_threads';
 import { leave } from './escapes.ts';
-import { Modules } from './modules.ts';
+import { Modules } from './modules/modules.ts';
 import type { Patches } from './patch.ts';
 import { currentThread, type Environment, type Thread } from './process.ts';
 
@@ -35,17 +35,8 @@ class VirtualWorker extends EventEmitter {
     super();
     const { process } = parent;
     const url = file instanceof URL ? file.href : pathToFileURL(resolve(file)).href;
-    if (
-      options.eval ||
-      !/\.(m?ts|m?js)$/.test(url) ||
-      (url.includes('/node_modules/') && !url.includes('/holdfast/'))
-    ) {
-      leave(
-        process,
-        'started a thread that is not an ES module of the project',
-        'do the work in this thread',
-      );
-    }
+    if (options.eval)
+      leave(process, 'started a thread from a string of code', 'do the work in this thread');
     const thread: Thread = {
       process,
       env: { ...(typeof options.env === 'object' ? (options.env as Environment) : parent.env) },
@@ -65,8 +56,7 @@ class VirtualWorker extends EventEmitter {
       parentPort,
       workerData: structuredClone(options.workerData),
     };
-    const modules = new Modules({ 'node:worker_threads': { ...own, default: own } });
-    process.after(0, () => void modules.load(url, { isMain: true }), thread);
+    process.after(0, () => void new Modules({ worker_threads: own }).load(url, { isMain: true }), thread);
     post(parent, this, 'online', undefined);
   }
 

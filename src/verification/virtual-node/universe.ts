@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { limits } from './limits.ts';
+import { limits, virtualEpochMs } from './limits.ts';
 import { type Carry, VirtualNetwork } from './network.ts';
 import { type ProcessOptions, VirtualProcess } from './process.ts';
 import { Scheduler } from './scheduler.ts';
@@ -10,15 +10,21 @@ export class Universe {
   readonly scheduler = new Scheduler();
   readonly network: VirtualNetwork;
   /** The wall clock at virtual time 0. */
-  epochMs: number = limits.epochMs;
+  epochMs: number = virtualEpochMs;
   /** Release real resources when the run has ended. */
   readonly cleanUps: (() => void)[] = [];
   isOver = false;
+  /** Returns the application's line on the current stack, if it is wanted. */
+  siteOnStack: () => string | undefined = () => undefined;
   readonly #processes: VirtualProcess[] = [];
 
   constructor(seed: number, carry: Carry) {
     this.seed = seed;
     this.network = new VirtualNetwork(this.scheduler, carry);
+
+    // A package that replaces these would keep its process in memory.
+    const { prepareStackTrace, stackTraceLimit } = Error;
+    this.cleanUps.push(() => Object.assign(Error, { prepareStackTrace, stackTraceLimit }));
   }
 
   spawn(options: ProcessOptions): VirtualProcess {

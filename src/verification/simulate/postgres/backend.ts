@@ -1,7 +1,17 @@
 import type { Socket } from 'node:net';
 import { LeftSimulation } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
-import { errorField, type Message, MessageReader, query, typeOf } from './wire.ts';
+import {
+  errorField,
+  fromServer,
+  headerLength,
+  type Message,
+  MessageReader,
+  query,
+  type TransactionStatus,
+  transactionStatus,
+  typeOf,
+} from './wire.ts';
 
 /** A statement never waits for a lock inside the server, where the order would not be the seed's. */
 const settings = `SET lock_timeout = 1; SET statement_timeout = 0;
@@ -13,11 +23,11 @@ const settings = `SET lock_timeout = 1; SET statement_timeout = 0;
 export class Backend {
   readonly database: string;
   readonly pid: number;
-  /** Idle, in a transaction, or in a failed one. */
-  status: 'I' | 'T' | 'E' = 'I';
+  status: TransactionStatus = transactionStatus.idle;
   readonly #socket: Socket;
   readonly #reader = new MessageReader();
   readonly #waiting: PromiseWithResolvers<Message[]>[] = [];
+  readonly #notifications: Message[] = [];
   #received: Message[] = [];
   #failure: Error | undefined;
 
@@ -59,18 +69,28 @@ export class Backend {
 
   /** Runs statements of the simulation itself, which must succeed. */
   async command(sql: string): Promise<void> {
-    const problem = errorField(await this.send([query(sql)]), 'M');
+    const problem = errorField(await this.send([query(sql)]), 'text');
     if (problem !== undefined)
-      throw new LeftSimulation(`made "${sql.slice(0, 40)}" fail (${problem})`, 'use SQLite');
+      throw new LeftSimulation(
+        `made "${sql.slice(0, 40)}" fail (${problem})`,
+        "check the connection's settings",
+      );
   }
 
   /** Ends the transaction and the session's locks, and forgets its settings. */
   async reset(): Promise<void> {
     await Promise.all([
-      this.status === 'I' ? undefined : this.command('ROLLBACK'),
+      this.status === transactionStatus.idle ? undefined : this.command('ROLLBACK'),
       this.command('DISCARD ALL'),
       this.command(settings),
     ]);
+    this.#notifications.length = 0;
+  }
+
+  /** The server sends the notifications of all earlier commits before it responds to a query. */
+  async takeNotifications(): Promise<Message[]> {
+    await this.command('');
+    return this.#notifications.splice(0);
   }
 
   close(): void {
@@ -79,9 +99,15 @@ export class Backend {
 
   #read(bytes: Buffer): void {
     for (const message of this.#reader.read(bytes)) {
+      if (typeOf(message) === fromServer.notification) {
+        // The sender's process id differs from run to run.
+        this.#notifications.push(message.fill(0, headerLength, headerLength + 4));
+        continue;
+      }
+
       this.#received.push(message);
-      if (typeOf(message) !== 'Z') continue;
-      this.status = message.toString('latin1', 5) as Backend['status'];
+      if (typeOf(message) !== fromServer.ready) continue;
+      this.status = message.toString('latin1', headerLength) as TransactionStatus;
       this.#waiting.shift()?.resolve(this.#received);
       this.#received = [];
     }

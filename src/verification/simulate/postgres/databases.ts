@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import pg from 'pg';
 import { Backend } from './backend.ts';
 import { ServerUnusable } from './errors.ts';
+import { virtualFunctionsSql } from './virtual-sql.ts';
 
 const tables = `SELECT c.oid, c.oid::regclass::text AS name, pg_relation_size(c.oid) > 0 AS is_used,
   (SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute
@@ -139,6 +140,7 @@ export class RealDatabases {
     const place = { name, admin, idle: [], refill: '', isUsed: false };
     this.#places.set(database, place);
     await admin.query('SET synchronous_commit = off');
+    await admin.query(virtualFunctionsSql);
     // This setting keeps triggers from firing during a restore, and needs a superuser.
     await admin.query('SET session_replication_role = replica').catch(() => {});
     return place;

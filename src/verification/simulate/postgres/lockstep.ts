@@ -1,10 +1,12 @@
 import { setTimeout } from 'node:timers/promises';
+import type { Endpoint } from '../../virtual-node/index.ts';
 import { infrastructure } from '../traffic.ts';
 import type { World } from '../world.ts';
 import { postgresAddress } from './address.ts';
 import { RealDatabases } from './databases.ts';
+import { PollCache } from './polls.ts';
 import { Session } from './session.ts';
-import type { Message } from './wire.ts';
+import { greeting, readOpening } from './startup.ts';
 
 /**
  * A real PostgreSQL server inside the simulation. Each simulated connection is a real one, and one statement
@@ -13,18 +15,17 @@ import type { Message } from './wire.ts';
 export class Lockstep {
   readonly databases: RealDatabases;
   readonly sessions = new Set<Session>();
-  /** The responses to health checks, which are most of the traffic and show nothing that a run depends on. */
-  readonly healthChecks = new Map<string, Message[]>();
+  /** The simulation started the server, which therefore holds no one's data. */
+  readonly isPrivate: boolean;
+  readonly #polls = new Map<string, PollCache>();
 
-  /** Counts the commits to each database. */
-  readonly commits = new Map<string, number>();
-
-  private constructor(url: string) {
+  private constructor(url: string, isPrivate: boolean) {
     this.databases = new RealDatabases(url);
+    this.isPrivate = isPrivate;
   }
 
-  static async open(url: string): Promise<Lockstep> {
-    const lockstep = new Lockstep(url);
+  static async open(url: string, isPrivate = false): Promise<Lockstep> {
+    const lockstep = new Lockstep(url, isPrivate);
     await lockstep.databases.open();
     return lockstep;
   }
@@ -32,17 +33,50 @@ export class Lockstep {
   /** Restores the databases, and listens in `world`. */
   async serve(world: World): Promise<void> {
     await this.databases.restore();
+    for (const polls of this.#polls.values()) polls.forget();
+
     const process = world.universe.spawn({ name: infrastructure.postgres, env: {} });
     world.universe.network.listen(postgresAddress, {
       process,
-      accept: (endpoint) => this.sessions.add(new Session(this, world, endpoint)),
+      accept: (endpoint) => this.accept(world, endpoint),
     });
+  }
+
+  /** Serves a connection. With `database`, the client gets that one whichever it names. */
+  accept(world: World, endpoint: Endpoint, database?: string): void {
+    const close = (): void => endpoint.close();
+    const data = (bytes: Buffer): boolean => {
+      const opening = readOpening(bytes);
+      // Simulated TLS encrypts nothing.
+      if (opening?.type === 'tls') endpoint.write(Buffer.from('S'));
+      else if (opening?.type !== 'startup') close();
+      else {
+        const startup = { ...opening, database: database ?? opening.database };
+        this.sessions.add(new Session(this, world, endpoint, startup));
+        endpoint.write(greeting(this.databases.parameters));
+      }
+      return true;
+    };
+    endpoint.attach({ data, end: close, reset: close });
+    endpoint.resume();
+  }
+
+  pollsOf(database: string): PollCache {
+    const polls = this.#polls.get(database) ?? new PollCache();
+    this.#polls.set(database, polls);
+    return polls;
+  }
+
+  async deliverNotifications(database: string): Promise<void> {
+    for (const session of this.sessions) {
+      if (session.database === database) await session.deliverNotifications();
+    }
   }
 
   /** A transaction has ended, so a blocked statement may get its lock now. The longest wait goes first. */
   wake(database: string): void {
     const blocked = [...this.sessions].filter(
-      (each) => each.backend?.database === database && each.blockedSinceMs !== undefined,
+      (each) => each.database === database && each.blockedSinceMs !== undefined,
     );
     for (const session of blocked.sort((a, b) => (a.blockedSinceMs ?? 0) - (b.blockedSinceMs ?? 0)))
       session.retry();
@@ -56,7 +90,7 @@ export class Lockstep {
     const reached = new Set([start]);
     for (const session of reached) {
       for (const pid of await session.findBlockers((own, isOver) => this.#observe(own, isOver))) {
-        const holder = [...this.sessions].find((each) => each.backend?.pid === pid);
+        const holder = [...this.sessions].find((each) => each.pid === pid);
         if (holder === start) return true;
         if (holder?.blockedSinceMs !== undefined) reached.add(holder);
       }

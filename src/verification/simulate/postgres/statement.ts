@@ -1,70 +1,124 @@
-import { type Message, message, stringsOf, typeOf } from './wire.ts';
+import { LeftSimulation } from '../../virtual-node/index.ts';
+import { commandOf, type SqlCommand } from './command.ts';
+import {
+  fromClient,
+  fromServer,
+  type Message,
+  MessageReader,
+  mapText,
+  message,
+  stringsOf,
+  typeOf,
+} from './wire.ts';
 
-export type TimeoutName = 'statement_timeout' | 'lock_timeout' | 'idle_in_transaction_session_timeout';
-
-/** The messages of a client up to a Sync or a Query, with what would take real time taken out. */
-export interface Statement {
-  readonly messages: readonly Message[];
-  readonly sql: string;
-  /** It begins or ends a transaction, or changes one in a way that a savepoint would undo or forbid. */
-  readonly isControl: boolean;
-  /** For a read whose result depends on the tables alone, what identifies it. */
-  readonly readKey: string | undefined;
-  /** The time that its `pg_sleep` calls take. */
-  sleepMs: number;
-  readonly timeouts: { readonly name: TimeoutName; readonly ms: number; readonly isLocal: boolean }[];
-  /** The prepared statements that it creates. */
-  readonly names: readonly string[];
+/** A command that a statement runs, and the message with its parameters. */
+export interface Execution {
+  readonly command: SqlCommand;
+  readonly bind?: Message;
 }
 
-const setting =
-  /\bSET\s+(LOCAL\s+)?((?:statement|lock|idle_in\w+)_timeout)\s*(?:=|TO)\s*'?(\d+) ?(\w*)'?/gi;
-const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, min: 60_000 };
-const control = /(^|;)\s*(begin|start|commit|end|rollback|abort|savepoint|release|set transaction)\b/i;
+/** The messages of a client up to the point where it waits for a response, rewritten for the server. */
+export interface Statement {
+  readonly messages: readonly Message[];
+  readonly executions: readonly Execution[];
+  readonly sql: string;
+  readonly isControl: boolean;
+  /** The prepared statements that it creates. */
+  readonly names: readonly string[];
+  /** The type of the response to a message that the client did not send, and so must not get. */
+  readonly unasked: string | undefined;
+}
 
-/** Matches the keywords and pure functions that may precede a parenthesis in a cacheable read. */
-const pure = /\b(select|from|join|on|where|and|or|not|in|exists|as|min|max|count|sum|coalesce|cast)\s*\(/gi;
+/** Groups the messages of one connection into statements. */
+export class StatementReader {
+  hasTerminated = false;
+  readonly #confine: (sql: string) => string;
+  readonly #reader = new MessageReader();
+  readonly #prepared = new Map<string, SqlCommand>();
+  #unnamedParse: Message | undefined;
+  #messages: Message[] = [];
+  #executions: Execution[] = [];
+  #names: string[] = [];
+  #unasked: string | undefined;
 
-const isPureRead = (sql: string): boolean =>
-  /^\s*select/i.test(sql) &&
-  !/[\w"]\s*\(|;|\b(for|into|current_\w+|localtime\w*|pg_\w+)\b/i.test(sql.replace(pure, ' '));
+  constructor(confine: (sql: string) => string) {
+    this.#confine = confine;
+  }
 
-export function readStatement(given: readonly Message[]): Statement {
-  const statement = { sql: '', sleepMs: 0, timeouts: [] as Statement['timeouts'], names: [] as string[] };
-  const rewrite = (sql: string): string =>
-    sql
-      .replace(setting, (_, local, name, count, unit) => {
-        statement.timeouts.push({
-          name: name.toLowerCase(),
-          ms: Number(count) * (unitMs[unit] ?? 1),
-          isLocal: local !== undefined,
-        });
-        return 'SET lock_timeout = 1';
-      })
-      .replace(/\bpg_sleep\(([\d.]+)\)/gi, (_, seconds) => {
-        statement.sleepMs += 1_000 * Number(seconds);
-        return 'pg_sleep(0)';
-      });
-  const messages = given.map((each) => {
-    const type = typeOf(each);
-    if (type !== 'Q' && type !== 'P') return each;
-    // A Parse has the statement's name before its text.
-    const start = type === 'P' ? each.indexOf(0, 5) + 1 : 5;
-    const end = each.indexOf(0, start);
-    if (start > 6) statement.names.push(stringsOf(each)[0] ?? '');
-    statement.sql = each.toString('utf8', start, end);
-    const sql = rewrite(statement.sql);
-    return sql === statement.sql
-      ? each
-      : message(type, Buffer.concat([each.subarray(5, start), Buffer.from(sql), each.subarray(end)]));
-  });
-  const isSimple = typeOf(given[0] as Message) === 'Q';
-  const isControl = control.test(
-    isSimple && !statement.sql.includes('$$') ? statement.sql : statement.sql.split(';', 1).join(),
-  );
-  const isPure =
-    given.filter((each) => 'PQ'.includes(typeOf(each))).length === 1 && isPureRead(statement.sql);
-  const readKey =
-    isPure && statement.names.length === 0 ? Buffer.concat(given).toString('latin1') : undefined;
-  return { ...statement, messages, isControl, readKey };
+  /** Throws `LeftSimulation` for what lockstep cannot carry. */
+  read(bytes: Buffer): Statement[] {
+    const statements: Statement[] = [];
+    const messages = this.#reader.read(bytes);
+    for (const each of messages) {
+      const type = typeOf(each);
+      if (type === fromClient.terminate) this.hasTerminated = true;
+      else if (type !== fromClient.flush) this.#add(each);
+
+      const waitsAtFlush =
+        type === fromClient.flush && each === messages.at(-1) && this.#messages.length > 0;
+      if (waitsAtFlush) this.#endDescription();
+      if (waitsAtFlush || type === fromClient.sync || type === fromClient.query)
+        statements.push(this.#take());
+    }
+    return statements;
+  }
+
+  #add(given: Message): void {
+    const type = typeOf(given);
+    const name = type === fromClient.parse ? stringsOf(given)[0] : undefined;
+    const rewritten = mapText(given, (sql) => {
+      const command = commandOf(this.#confine(sql));
+      if (command.copiesFromClient) throw new LeftSimulation('used COPY FROM STDIN', 'use INSERT');
+      if (name === undefined) this.#executions.push({ command });
+      else this.#prepared.set(name, command);
+      return command.rewritten;
+    });
+
+    if (name === '') this.#unnamedParse = rewritten;
+    else if (name !== undefined) this.#names.push(name);
+    if (type === fromClient.bind) this.#bind(given);
+    this.#messages.push(rewritten);
+  }
+
+  #bind(bind: Message): void {
+    const [, name = ''] = stringsOf(bind);
+    const command = this.#prepared.get(name);
+    if (command !== undefined) this.#executions.push({ command, bind });
+
+    // The simulation's own queries have destroyed an unnamed statement that was parsed earlier.
+    const parse = this.#unnamedParse;
+    if (name !== '' || parse === undefined || this.#messages.includes(parse)) return;
+    this.#messages.unshift(parse);
+    this.#unasked = fromServer.parseComplete;
+  }
+
+  /** A client may ask for the types of a statement's parameters before it runs it, as postgres.js does. */
+  #endDescription(): void {
+    if (this.#executions.length > 0) {
+      const sql = this.#executions[0]?.command.sql.slice(0, 80);
+      throw new LeftSimulation(
+        `used a cursor of the PostgreSQL protocol for "${sql}"`,
+        'read the rows in pages',
+      );
+    }
+    this.#messages.push(message(fromClient.sync));
+    this.#unasked = fromServer.ready;
+  }
+
+  #take(): Statement {
+    const executions = this.#executions;
+    const statement = {
+      messages: this.#messages,
+      executions,
+      sql: executions.at(-1)?.command.sql ?? '',
+      isControl: executions.some(({ command }) => command.isControl),
+      names: this.#names,
+      unasked: this.#unasked,
+    };
+    this.#messages = [];
+    this.#executions = [];
+    this.#names = [];
+    this.#unasked = undefined;
+    return statement;
+  }
 }

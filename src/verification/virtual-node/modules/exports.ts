@@ -1,5 +1,5 @@
+import { Universe } from '../universe.ts';
 import { Modules } from './modules.ts';
-import { Universe } from './universe.ts';
 
 /** Evaluates a module in a separate simulated process, whose end stops whatever the module has started. */
 export async function readExports(url: string): Promise<Readonly<Record<string, unknown>>> {

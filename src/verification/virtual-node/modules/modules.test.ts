@@ -12,9 +12,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { getGlobalDispatcher } from 'undici';
 import { expect, it, onTestFinished } from 'vitest';
-import { simulate } from '../../operations/scenario/index.ts';
+import { simulate } from '../../../operations/scenario/index.ts';
 
-const root = join(import.meta.dirname, '../../..');
+const root = join(import.meta.dirname, '../../../..');
 
 /** A project whose service responds with the default export of `value.ts`, or with what that returns. */
 function project(files, env = {}) {

@@ -1,0 +1,82 @@
+import { isOwnStatement, outlineOf } from '../../../storage/database/engines/index.ts';
+import { type TimeoutChange, timeoutMsOf } from './timeouts.ts';
+import { virtualSql } from './virtual-sql.ts';
+
+/** What the text of a Query or a Parse says. */
+export interface SqlCommand {
+  readonly sql: string;
+  /** The text for the server, with what would take real time taken out. */
+  readonly rewritten: string;
+  /** The time that its `pg_sleep` calls take. */
+  readonly sleepMs: number;
+  readonly timeouts: readonly TimeoutChange[];
+  /** It begins or ends a transaction, or changes one in a way that a savepoint would undo or forbid. */
+  readonly isControl: boolean;
+  readonly begins: boolean;
+  readonly commits: boolean;
+  readonly listens: boolean;
+  readonly copiesFromClient: boolean;
+  /** It is a read of Holdfast's own, whose result depends on the tables alone. */
+  readonly isPoll: boolean;
+  readonly readTables: readonly string[];
+  readonly writtenTables: readonly string[];
+}
+
+const timeoutSetting =
+  /\bSET\s+(?:(LOCAL)\s+|SESSION\s+)?((?:statement|lock|idle_in\w+)_timeout)\s*(?:=|TO)\s*('[^']*'|\w+)/gi;
+const sleep = /\bpg_sleep\(([\d.]+)\)/gi;
+const control = /(^|; ?)(begin|start|commit|end|rollback|abort|savepoint|release|set transaction)\b/;
+const read = /\b(?<!(?:extract ?\(\w+|distinct) )(?:from|join) (?:only )?([\w.]+)/g;
+const write =
+  /\b(?:(?:insert|merge) into|delete from|truncate(?: table)?|(?<!\b(?:for|do|key|on) )update) ([\w.]+)/g;
+const catalog = /^(pg_|information_schema\.|lateral$)/;
+
+/** Matches the keywords and pure functions that may precede a parenthesis in a cacheable read. */
+const pure = /\b(select|from|join|on|where|and|or|not|in|exists|as|min|max|count|sum|coalesce|cast) ?\(/g;
+const impure = /\w ?\(|;|\b(for|into|current_\w+|localtime\w*|pg_\w+)\b/;
+
+const cacheSizeMax = 2_000;
+const cache = new Map<string, SqlCommand>();
+
+export function commandOf(sql: string): SqlCommand {
+  if (cache.size >= cacheSizeMax) cache.clear();
+  const command = cache.get(sql) ?? readCommand(sql);
+  cache.set(sql, command);
+  return command;
+}
+
+function readCommand(sql: string): SqlCommand {
+  const timeouts: TimeoutChange[] = [];
+  let sleepMs = 0;
+  const rewritten = virtualSql(sql)
+    .replace(timeoutSetting, (_, local, name, value) => {
+      timeouts.push({ name: name.toLowerCase(), ms: timeoutMsOf(value), isLocal: local !== undefined });
+      return 'SET lock_timeout = 1';
+    })
+    .replace(sleep, (_, seconds) => {
+      sleepMs += 1_000 * Number(seconds);
+      return 'pg_sleep(0)';
+    });
+
+  const outline = outlineOf(sql);
+  const isPureRead = outline.startsWith('select') && !impure.test(outline.replace(pure, ' '));
+  return {
+    sql,
+    rewritten,
+    sleepMs,
+    timeouts,
+    isControl: control.test(outline),
+    begins: /^(begin|start)\b/.test(outline),
+    commits: /(^|; ?)(commit|end)\b/.test(outline),
+    listens: /(^|; ?)listen\b/.test(outline),
+    copiesFromClient: /^copy\b.*\bfrom stdin\b/.test(outline),
+    isPoll: isPureRead && isOwnStatement(sql),
+    readTables: tablesIn(outline, read),
+    writtenTables: tablesIn(outline, write),
+  };
+}
+
+function tablesIn(outline: string, pattern: RegExp): string[] {
+  const names = [...outline.matchAll(pattern)].map(([, name = '']) => name.replace(/^public\./, ''));
+  return [...new Set(names)].filter((name) => !catalog.test(name));
+}

@@ -1,0 +1,47 @@
+import { mapSql, outlineOf } from '../../../storage/database/engines/index.ts';
+import { LeftSimulation } from '../../virtual-node/index.ts';
+
+const ownDatabase = /^(create|drop) database [^;]*;?$/;
+const otherServers = new RegExp(
+  [
+    /\bdblink\w* ?\(/.source,
+    /\b(create|alter) (server|subscription)\b/.source,
+    /\bcopy\b[^;]*\b(to ''|(to|from) program\b)/.source,
+  ].join('|'),
+);
+const wholeServer = new RegExp(
+  [
+    /(?<=^|; ?|\b(?:begin|then|else|loop) )(create|alter|drop) (database|role|user|group|system|tablespace)\b/
+      .source,
+    /\b(reassign|drop) owned\b/.source,
+    /\b(grant|revoke|comment)\b[^;]*\bon database\b/.source,
+    /\bpg_(terminate_backend|cancel_backend|\w+_replication_slot) ?\(/.source,
+  ].join('|'),
+);
+
+/** Returns the outline of the statement and of the function bodies in it. */
+function deepOutlineOf(sql: string): string {
+  const open = (text: string): string => text.replace(/^(\$\w*\$)([\s\S]*)\1$/, ';$2;');
+  return outlineOf(mapSql(sql, (code) => code, open));
+}
+
+/**
+ * Returns what may run in place of a program's statement. Throws `LeftSimulation` if the statement would act
+ * outside its database, which it may do only within a private server.
+ */
+export function confineSql(sql: string, isPrivateServer: boolean): string {
+  const outline = deepOutlineOf(sql);
+  // Whichever database the program names, it already has the simulation's.
+  if (ownDatabase.test(outline)) return 'DO $$ BEGIN END $$';
+
+  const outside = otherServers.exec(outline)?.[0];
+  if (outside !== undefined) {
+    throw new LeftSimulation(`ran SQL that reaches outside PostgreSQL (${outside})`, 'leave that SQL out');
+  }
+  const global = isPrivateServer ? undefined : wholeServer.exec(outline)?.[0];
+  if (global !== undefined) {
+    const what = `ran SQL that changes the whole server (${global})`;
+    throw new LeftSimulation(what, 'leave out `postgres`, so that a private server is used');
+  }
+  return sql;
+}

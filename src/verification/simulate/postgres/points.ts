@@ -1,0 +1,114 @@
+import type { Endpoint } from '../../virtual-node/index.ts';
+import type { FaultPoint } from '../points.ts';
+import type { World } from '../world.ts';
+import type { Execution, Statement } from './statement.ts';
+import { commandTags, errorField, fromServer, type Message, parametersOf, typeOf } from './wire.ts';
+
+/** Goes on with the statement, or breaks the connection. */
+type Proceed = (isConnectionLost: boolean) => void;
+
+/** A `WITH` that writes completes as a SELECT. */
+const affectedRows = /^(INSERT 0|UPDATE|DELETE|MERGE|SELECT) [1-9]|^TRUNCATE/;
+
+const unique = (names: readonly string[]): string[] => [...new Set(names)];
+const writtenBy = (executions: readonly Execution[]): string[] =>
+  unique(executions.flatMap(({ command }) => command.writtenTables));
+
+function describe({ command, bind }: Execution): string {
+  const parameters = bind === undefined ? [] : parametersOf(bind);
+  return parameters.length === 0 ? command.sql : `${command.sql} -- ${parameters.map(String).join(', ')}`;
+}
+
+/** Finds the reads and commits of one connection in its messages, whichever driver sends them. */
+export class FaultPoints {
+  readonly #world: World;
+  readonly #client: Endpoint;
+  /** What has changed rows in the open transaction. */
+  #writes: Execution[] = [];
+  #losesResponse = false;
+
+  constructor(world: World, client: Endpoint) {
+    this.#world = world;
+    this.#client = client;
+  }
+
+  /** Calls `proceed` when the statement may run; never if its client crashes here. */
+  before({ executions }: Statement, isIdle: boolean, proceed: Proceed): void {
+    const commitsItself = isIdle && !executions.some(({ command }) => command.begins);
+    const commits = commitsItself || executions.some(({ command }) => command.commits);
+    const tables = commits ? writtenBy([...this.#writes, ...executions]) : [];
+    if (tables.length === 0) {
+      proceed(false);
+      return;
+    }
+
+    // A write that finds no row is how many workers poll, so it counts as activity only afterwards.
+    const { busyUntilMs, faults } = this.#world;
+    const faultCount = faults.length;
+    const held = this.#reach({ kind: 'commit', phase: 'before', tables });
+    if (faults.length === faultCount) this.#world.busyUntilMs = busyUntilMs;
+
+    const failure = this.#world.takeForcedFailure() ?? this.#drawFailure(tables);
+    this.#losesResponse = failure === 'lost';
+    this.#resume(held, () => proceed(failure === 'rollback'));
+  }
+
+  /** Calls `proceed` when the response may be sent. */
+  after({ executions }: Statement, response: readonly Message[], isIdle: boolean, proceed: Proceed): void {
+    const tags = commandTags(response);
+    const hasFailed = errorField(response, 'code') !== undefined;
+    const writes = executions.filter(({ command }) => command.writtenTables.length > 0);
+    const hasWritten = writes.length > 0 && tags.some((tag) => affectedRows.test(tag));
+    if (hasWritten) this.#writes.push(...writes);
+
+    const ended = isIdle ? this.#writes.splice(0) : [];
+    const hasCommitted = ended.length > 0 && !hasFailed && tags.at(-1) !== 'ROLLBACK';
+    const used = unique(
+      executions.flatMap(({ command }) => [...command.writtenTables, ...command.readTables]),
+    );
+    if (used.length > 0) this.#trace(executions, response);
+
+    let held: Promise<void> | undefined;
+    if (hasCommitted) {
+      const detail = ended.map(describe).join('\n');
+      held = this.#reach({ kind: 'commit', phase: 'after', tables: writtenBy(ended), detail });
+    } else if (!hasWritten && !hasFailed) {
+      const detail = executions.map(describe).join('\n');
+      held = this.#reach({ kind: 'read', phase: 'after', tables: used, detail });
+    }
+    if (used.length > 0) this.#client.site = undefined;
+    this.#resume(held, () => proceed(this.#losesResponse));
+  }
+
+  #reach(point: FaultPoint): Promise<void> | undefined {
+    return this.#world.reach(this.#client.process, { ...point, site: this.#client.site });
+  }
+
+  #resume(held: Promise<void> | undefined, work: () => void): void {
+    const resume = (): void => this.#client.process.wake(work);
+    if (held === undefined) resume();
+    else void held.then(resume);
+  }
+
+  #drawFailure(tables: readonly string[]): 'rollback' | 'lost' | undefined {
+    const { process } = this.#client;
+    if (!process.isAlive) return undefined;
+
+    const what = `a commit to ${tables.join(', ')}`;
+    const fault = this.#world.strikes(
+      'commit',
+      process.name,
+      what,
+      () => `loses its database during ${what}`,
+    );
+    return fault && (fault.random.chance(0.5) ? 'lost' : 'rollback');
+  }
+
+  /** The catalog has object ids in it, which differ from one database to the next. */
+  #trace(executions: readonly Execution[], response: readonly Message[]): void {
+    if (executions.some(({ command }) => /\bpg_|information_schema/.test(command.sql))) return;
+    for (const row of response) {
+      if (typeOf(row) === fromServer.dataRow) this.#world.trace(row);
+    }
+  }
+}

@@ -1,0 +1,71 @@
+import type { Backend } from './backend.ts';
+import type { Statement } from './statement.ts';
+import { clockSql } from './virtual-sql.ts';
+import { errorField, fromClient, type Message, message, transactionStatus } from './wire.ts';
+
+const savepoint = 'holdfast_lockstep';
+
+/** Resolves to the backends that `pid` waits for, and cancels its statement. */
+export type ObserveBlockers = (pid: number, isOver: () => boolean) => Promise<number[]>;
+
+/** `NOWAIT` fails with the same code, but from another routine. */
+const isLockTimeout = (response: readonly Message[]): boolean =>
+  errorField(response, 'code') === '55P03' && errorField(response, 'routine') === 'ProcessInterrupts';
+
+/** Runs statements on a real connection, so that one that would wait for a lock leaves no trace. */
+export class StatementRunner {
+  readonly backend: Backend;
+  #hasSavepoint = false;
+
+  constructor(backend: Backend) {
+    this.backend = backend;
+  }
+
+  /** A blocked statement can be tried again. A blocked commit has been rolled back. */
+  async attempt(statement: Statement, wallMs: number): Promise<Message[] | 'blocked' | 'commit blocked'> {
+    const { backend } = this;
+    const { status } = backend;
+    const isInTransaction = status === transactionStatus.open;
+    const isGuarded = isInTransaction && !statement.isControl;
+
+    const preparations = [clockSql(wallMs, !isInTransaction)];
+    if (isGuarded && this.#hasSavepoint) preparations.push(`RELEASE ${savepoint}`);
+    if (isGuarded) preparations.push(`SAVEPOINT ${savepoint}`);
+    this.#hasSavepoint = isGuarded;
+
+    const prepared =
+      status === transactionStatus.failed ? undefined : backend.command(preparations.join(';'));
+    const [response] = await Promise.all([backend.send(statement.messages), prepared]);
+    if (!isLockTimeout(response)) return response;
+    if (isInTransaction && !isGuarded) return 'commit blocked';
+
+    await this.#undo(statement);
+    return 'blocked';
+  }
+
+  /** Runs a blocked statement so that it really waits, while `observe` looks at what it waits for. */
+  async findBlockers(statement: Statement, observe: ObserveBlockers): Promise<number[]> {
+    const { backend } = this;
+    // Outside a transaction the session holds no lock, so it cannot be part of a deadlock.
+    if (backend.status !== transactionStatus.open || statement.isControl) return [];
+
+    let isOver = false;
+    await backend.command('SET LOCAL lock_timeout = 0');
+    const running = backend.send(statement.messages).finally(() => {
+      isOver = true;
+    });
+    const [blockers] = await Promise.all([observe(backend.pid, () => isOver), running]);
+
+    await this.#undo(statement);
+    return blockers;
+  }
+
+  async #undo({ names }: Statement): Promise<void> {
+    const { backend } = this;
+    if (this.#hasSavepoint) await backend.command(`ROLLBACK TO ${savepoint}`);
+    else if (backend.status !== transactionStatus.idle) await backend.command('ROLLBACK');
+
+    const closes = names.map((name) => message(fromClient.close, `S${name}\0`));
+    if (closes.length > 0) await backend.send([...closes, message(fromClient.sync)]);
+  }
+}

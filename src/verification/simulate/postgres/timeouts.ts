@@ -1,0 +1,38 @@
+export type TimeoutName = 'statement_timeout' | 'lock_timeout' | 'idle_in_transaction_session_timeout';
+
+export interface TimeoutChange {
+  readonly name: TimeoutName;
+  readonly ms: number;
+  /** It lasts until the end of the transaction. */
+  readonly isLocal: boolean;
+}
+
+const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, min: 60_000, h: 3_600_000 };
+
+export const isTimeoutName = (name: string): name is TimeoutName =>
+  /^(statement|lock|idle_in_transaction_session)_timeout$/.test(name);
+
+/** Reads a value such as `500` or `4s`. */
+export function timeoutMsOf(text: string): number {
+  const [, count = 0, unit = ''] = /(\d+) ?(\w*)/.exec(text) ?? [];
+  return Number(count) * (unitMs[unit] ?? 1);
+}
+
+/** The timeouts of one session. They run on virtual time, so the server does not know them. */
+export class Timeouts {
+  readonly #ofSession = new Map<TimeoutName, number>();
+  readonly #ofTransaction = new Map<TimeoutName, number>();
+
+  set({ name, ms, isLocal }: TimeoutChange): void {
+    (isLocal ? this.#ofTransaction : this.#ofSession).set(name, ms);
+  }
+
+  /** Returns 0 for a timeout that is off. */
+  get(name: TimeoutName): number {
+    return this.#ofTransaction.get(name) ?? this.#ofSession.get(name) ?? 0;
+  }
+
+  endTransaction(): void {
+    this.#ofTransaction.clear();
+  }
+}

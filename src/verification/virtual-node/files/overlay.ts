@@ -1,0 +1,74 @@
+import fs from 'node:fs';
+import { dirname, join, parse, sep } from 'node:path';
+
+/**
+ * The real files, with a program's changes on top of them in a scratch folder. Each method takes an absolute
+ * path, returns the one to use for it, and must be called outside the simulation.
+ */
+export class Overlay {
+  readonly #changed: string;
+  /** Has an empty file for each real file or folder that the program has removed. */
+  readonly #removed: string;
+
+  constructor(scratchFolder: string) {
+    this.#changed = join(scratchFolder, 'changed');
+    this.#removed = join(scratchFolder, 'removed');
+  }
+
+  toRead(path: string): string {
+    const copy = within(this.#changed, path);
+    return fs.existsSync(copy) || this.#isRemoved(path) ? copy : path;
+  }
+
+  toWrite(path: string): string {
+    if (/^\/dev\/(null|stdout|stderr)$/.test(path)) return '/dev/null';
+    const copy = within(this.#changed, path);
+    if (fs.existsSync(this.toRead(dirname(path)))) fs.mkdirSync(dirname(copy), { recursive: true });
+
+    const original = this.toRead(path) === path ? fs.statSync(path, { throwIfNoEntry: false }) : undefined;
+    if (original?.isDirectory()) fs.mkdirSync(copy);
+    if (original?.isFile()) fs.copyFileSync(path, copy);
+    return copy;
+  }
+
+  /** Hides the real file from now on. */
+  markRemoved(path: string): void {
+    if (!fs.existsSync(path) || this.#isRemoved(path)) return;
+    const marker = within(this.#removed, path);
+    fs.rmSync(marker, { recursive: true, force: true });
+    fs.mkdirSync(dirname(marker), { recursive: true });
+    fs.writeFileSync(marker, '');
+  }
+
+  /** Lists a folder with `read`, which is called for each layer. */
+  list<Entry extends string | fs.Dirent>(folder: string, read: (path: string) => Entry[]): Entry[] {
+    const top = this.toRead(folder);
+    if (top === folder) return read(folder);
+
+    const nameOf = (entry: Entry): string => String(entry instanceof fs.Dirent ? entry.name : entry);
+    const isUnchanged = (entry: Entry): boolean =>
+      this.toRead(join(folder, nameOf(entry))) === join(folder, nameOf(entry));
+    const changed = read(top);
+    for (const entry of changed) {
+      if (entry instanceof fs.Dirent) entry.parentPath = this.toVisible(entry.parentPath);
+    }
+    const unchanged = fs.existsSync(folder) ? read(folder).filter(isUnchanged) : [];
+    return [...changed, ...unchanged].sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
+  }
+
+  /** Returns the path as the program knows it. */
+  toVisible(path: string): string {
+    return path.startsWith(this.#changed) ? path.slice(this.#changed.length) || sep : path;
+  }
+
+  #isRemoved(path: string): boolean {
+    if (!fs.existsSync(this.#removed)) return false;
+    for (let each = path; each !== dirname(each); each = dirname(each)) {
+      const marker = within(this.#removed, each);
+      if (fs.existsSync(marker)) return fs.statSync(marker).isFile();
+    }
+    return false;
+  }
+}
+
+const within = (folder: string, path: string): string => join(folder, path.slice(parse(path).root.length));

@@ -1,0 +1,139 @@
+import { EventEmitter } from 'node:events';
+import fs from 'node:fs';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { leave } from '../escapes.ts';
+import type { AnyFunction, Patches } from '../patch.ts';
+import { type Machine, runIn, type VirtualProcess } from '../process.ts';
+import { fileHandle } from './file-handle.ts';
+import { Overlay } from './overlay.ts';
+
+type Use = 'read' | 'write' | 'remove' | 'open';
+
+/** The functions of `node:fs`, by what they do with each of their paths. */
+const functions: readonly (readonly [uses: readonly Use[], names: string])[] = [
+  [['read'], 'access exists lstat readdir readlink realpath stat statfs'],
+  [['write'], 'appendFile chmod chown lchown lutimes mkdir mkdtemp truncate utimes writeFile'],
+  [['remove'], 'rm rmdir unlink'],
+  [['open'], 'open readFile'],
+  [['read', 'write'], 'copyFile'],
+  [['write', 'write'], 'link'],
+  [['remove', 'write'], 'rename'],
+  [[], 'close fchmod fchown fdatasync fstat fsync ftruncate futimes read readv write writev'],
+];
+/** A symbolic link in the scratch folder could lead a write back to a real file. */
+const refused = ['cp', 'symlink', 'mkdtempDisposable'];
+const returnsPath = ['mkdir', 'mkdtemp', 'realpath'];
+const passesBufferBack = ['read', 'readv', 'write', 'writev'];
+
+const openFiles = new WeakMap<VirtualProcess, Set<number>>();
+
+/**
+ * Lets a program read the real files, and sends what it writes to its scratch folder. An asynchronous call
+ * is carried out at once, and its result is delivered as a scheduled event.
+ */
+export function patchProgramFiles(patches: Patches): void {
+  const replace = (target: object, name: string, make: (process: VirtualProcess) => AnyFunction): void =>
+    patches.replace(target, name, (process, original) =>
+      process.options.machine ? make(process) : original,
+    );
+
+  for (const [uses, names] of functions) {
+    for (const name of names.split(' ')) {
+      const now = (process: VirtualProcess, args: unknown[]): unknown =>
+        runIn(undefined, () => carryOut(process, name, uses, args));
+      const later = (process: VirtualProcess, args: unknown[]): Promise<unknown> =>
+        process.deliver(new Promise((done) => done(now(process, args))));
+
+      replace(
+        fs,
+        `${name}Sync`,
+        (process) =>
+          (...args) =>
+            now(process, args),
+      );
+      replace(fs.promises, name, (process) => async (...args) => {
+        const result = await later(process, args);
+        return name === 'open' ? fileHandle(result as number) : result;
+      });
+      replace(fs, name, (process) => (...args) => {
+        const callback: AnyFunction = typeof args.at(-1) === 'function' ? args.pop() : () => {};
+        const buffer = passesBufferBack.includes(name) ? [args[1]] : [];
+        const succeed = (result: unknown): void =>
+          name === 'exists' ? callback(result) : callback(null, result, ...buffer);
+        void later(process, args).then(succeed, callback);
+      });
+    }
+  }
+
+  for (const name of refused) {
+    const refuse = (process: VirtualProcess) => () =>
+      leave(process, `used fs.${name}`, 'use copyFile or mkdir');
+    replace(fs, name, refuse);
+    replace(fs, `${name}Sync`, refuse);
+    replace(fs.promises, name, refuse);
+  }
+  // No file changes behind the program's back.
+  const idleWatcher = (): object => Object.assign(new EventEmitter(), { close() {}, ref() {}, unref() {} });
+  for (const name of ['watch', 'watchFile']) replace(fs, name, () => idleWatcher);
+}
+
+function carryOut(process: VirtualProcess, name: string, uses: readonly Use[], args: unknown[]): unknown {
+  const real: AnyFunction = Reflect.get(fs, `${name}Sync`);
+  const [first, second] = args;
+  const isOutput = (first === 1 || first === 2) && name !== 'fstat';
+  if (isOutput) return writeOutput(process, second);
+
+  const { workingFolder, scratchFolder } = process.options.machine as Machine;
+  const overlay = new Overlay(scratchFolder);
+  const paths = uses.map((_, index) => absolutePath(workingFolder, args[index]));
+  const [path] = paths;
+  if (name === 'readdir' && path !== undefined) return overlay.list(path, (folder) => real(folder, second));
+
+  const mapped = args.map((arg, index) => {
+    const each = paths[index];
+    if (each === undefined) return arg;
+    const isRead = uses[index] === 'read' || (uses[index] === 'open' && opensToRead(name, second));
+    return isRead ? overlay.toRead(each) : overlay.toWrite(each);
+  });
+  // The descriptor may have been closed at the end of the run, and be another's by now.
+  if (typeof first === 'number' && process.universe.isOver) return 0;
+  const result = real(...mapped);
+
+  if (uses[0] === 'remove' && path !== undefined) overlay.markRemoved(path);
+  if (name === 'open') descriptorsOf(process).add(result);
+  if (name === 'close') descriptorsOf(process).delete(first as number);
+  return returnsPath.includes(name) && typeof result === 'string' ? overlay.toVisible(result) : result;
+}
+
+function writeOutput(process: VirtualProcess, data: unknown): number {
+  const text = [data ?? ''].flat().join('');
+  process.options.onOutput?.(text);
+  return Buffer.byteLength(text);
+}
+
+function absolutePath(workingFolder: string, given: unknown): string | undefined {
+  if (given instanceof URL) return fileURLToPath(given);
+  if (given instanceof Uint8Array) return resolve(workingFolder, Buffer.from(given).toString());
+  return typeof given === 'string' ? resolve(workingFolder, given) : undefined;
+}
+
+function opensToRead(name: string, options: unknown): boolean {
+  const flags = (name === 'open' ? options : Object(options).flag) ?? 'r';
+  const { O_WRONLY, O_RDWR, O_CREAT, O_TRUNC } = fs.constants;
+  return typeof flags === 'number'
+    ? (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) === 0
+    : !/[wa+]/.test(flags);
+}
+
+function descriptorsOf(process: VirtualProcess): Set<number> {
+  const known = openFiles.get(process);
+  if (known !== undefined) return known;
+
+  const descriptors = new Set<number>();
+  openFiles.set(process, descriptors);
+  process.universe.cleanUps.push(() => {
+    for (const fd of descriptors) fs.closeSync(fd);
+  });
+  return descriptors;
+}

@@ -1,0 +1,87 @@
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { basename } from 'node:path';
+import { LeftSimulation, leave } from '../escapes.ts';
+import { limits } from '../limits.ts';
+import type { AnyFunction } from '../patch.ts';
+import { currentProcess, runIn, type VirtualProcess } from '../process.ts';
+import { cached } from './compile.ts';
+import { shallowCopy } from './scope.ts';
+
+/** Native code with one of these symbols could reach real data, and nothing here could stop it. */
+const dataAccess =
+  /\0_?(connect|uv_tcp_connect|PQconnect\w+|sqlite3_open\w*|duckdb_open\w*|rd_kafka_new)\0/;
+/** These take their salt as an argument, and are slow on purpose, so each result is computed once. */
+const passwordHashes = /[\\/]node_modules[\\/](bcrypt|argon2)[\\/]/;
+
+const addons = new Map<string, unknown>();
+const reachesData = new Map<string, boolean>();
+
+/** An addon is loaded once. What it calls back or resolves is delivered as a scheduled event. */
+export function loadAddon(process: VirtualProcess, file: string): unknown {
+  const isProgram = process.options.machine !== undefined;
+  if (isProgram && cached(reachesData, file, () => dataAccess.test(readFileSync(file, 'latin1')))) {
+    const instead = /query.engine/.test(file)
+      ? 'use Prisma 7, or `engineType = "client"` with @prisma/adapter-pg'
+      : 'use a driver that is written in JavaScript, such as pg';
+    leave(
+      process,
+      `loaded ${basename(file)}, an addon that opens connections or databases itself`,
+      instead,
+    );
+  }
+
+  const addon = cached(addons, file, () => {
+    const real = createRequire(file)(file);
+    if (typeof real !== 'object') return real;
+
+    const copy = shallowCopy(real);
+    for (const name of Object.getOwnPropertyNames(real)) {
+      if (typeof real[name] === 'function')
+        Object.defineProperty(copy, name, { value: scheduled(real[name], file) });
+    }
+    return copy;
+  });
+  return typeof addon === 'object' ? shallowCopy(addon as object) : addon;
+}
+
+function scheduled(native: AnyFunction, file: string): AnyFunction {
+  const results = new Map<string, unknown>();
+  const compute = (args: unknown[], work: () => unknown): unknown => {
+    if (!passwordHashes.test(file)) return runIn(undefined, work);
+    if (results.size >= limits.passwordHashesMax) results.clear();
+    return cached(results, JSON.stringify(args), work);
+  };
+
+  return new Proxy(native, {
+    apply(_, self, args) {
+      const process = currentProcess();
+      if (process === undefined) return native.apply(self, args);
+
+      const callback = args.at(-1);
+      if (typeof callback !== 'function') {
+        const result = compute(args, () => native.apply(self, args));
+        return result instanceof Promise ? process.deliver(result) : result;
+      }
+
+      const silent = new LeftSimulation(
+        `gave ${basename(file)} a callback that it never called`,
+        'turn it off',
+      );
+      const called = compute(args, () => untilCalled((done) => native.apply(self, args.with(-1, done))));
+      void process.deliver(called as Promise<unknown[] | undefined>).then((values) => {
+        if (values === undefined) process.universe.scheduler.fail(silent);
+        else callback(...values);
+      });
+      return undefined;
+    },
+  });
+}
+
+/** Resolves to the arguments of the callback, or to undefined if it is not called in time. */
+function untilCalled(start: (callback: AnyFunction) => void): Promise<unknown[] | undefined> {
+  const { promise, resolve } = Promise.withResolvers<unknown[] | undefined>();
+  start((...values) => resolve(values));
+  const timer = setTimeout(() => resolve(undefined), limits.addonRealMsMax);
+  return promise.finally(() => clearTimeout(timer));
+}

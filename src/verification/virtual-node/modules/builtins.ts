@@ -1,0 +1,108 @@
+import { Console } from 'node:console';
+import { EventEmitter } from 'node:events';
+import { Writable } from 'node:stream';
+import { types } from 'node:util';
+import { leave } from '../escapes.ts';
+import { runIn, type Thread } from '../process.ts';
+import { shallowCopy } from './scope.ts';
+
+function SlowBuffer(size: number): Buffer {
+  return Buffer.alloc(size);
+}
+
+/** What Node has removed, and the locked dependencies of applications on an older Node still use. */
+const removed: Readonly<Record<string, object>> = {
+  buffer: { SlowBuffer },
+  util: {
+    isBoolean: (value: unknown) => typeof value === 'boolean',
+    isBuffer: Buffer.isBuffer,
+    isDate: types.isDate,
+    isError: (value: unknown) => value instanceof Error,
+    isFunction: (value: unknown) => typeof value === 'function',
+    isNull: (value: unknown) => value === null,
+    isNullOrUndefined: (value: unknown) => value === null || value === undefined,
+    isNumber: (value: unknown) => typeof value === 'number',
+    isObject: (value: unknown) => typeof value === 'object' && value !== null,
+    isRegExp: types.isRegExp,
+    isString: (value: unknown) => typeof value === 'string',
+    isUndefined: (value: unknown) => value === undefined,
+  },
+};
+
+/** One thread's view of Node's modules. A package that patches one, as graceful-fs does, patches a copy. */
+export class Builtins {
+  readonly #thread: Thread;
+  readonly #modules: Map<string, unknown>;
+
+  /** `replacements` has modules by their names without `node:`. */
+  constructor(thread: Thread, replacements: Readonly<Record<string, unknown>>) {
+    this.#thread = thread;
+    this.#modules = new Map(Object.entries(replacements));
+
+    const own = ownProcess(thread);
+    own.getBuiltinModule = ((id: string) => this.get(id)) as never;
+    this.#modules.set('process', own);
+
+    const isProgram = thread.process.options.machine !== undefined;
+    const ownConsole = isProgram
+      ? Object.assign(new Console(own.stdout, own.stderr), { Console })
+      : console;
+    this.#modules.set('console', ownConsole);
+  }
+
+  get(id: string): unknown {
+    const name = id.replace(/^node:/, '');
+    if (!this.#modules.has(name)) this.#modules.set(name, this.#copy(name));
+    return this.#modules.get(name);
+  }
+
+  #copy(name: string): unknown {
+    const real = runIn(undefined, () => globalThis.process.getBuiltinModule(`node:${name}`));
+    const { process } = this.#thread;
+    if (typeof real !== 'object' || name === 'cluster') return real;
+    if (process.options.machine === undefined) return shallowCopy(real);
+
+    function DatabaseSync(): never {
+      return leave(process, 'opened a SQLite database', 'configure the program for PostgreSQL');
+    }
+    return Object.assign(shallowCopy(real), name === 'sqlite' ? { DatabaseSync } : removed[name]);
+  }
+}
+
+/** A `process` with its own listeners. That of a program also has its own output, and no parent. */
+function ownProcess(thread: Thread): NodeJS.Process {
+  const own = shallowCopy(process);
+  const define = (name: string, value: unknown): void => {
+    Object.defineProperty(own, name, { value, writable: true, configurable: true });
+  };
+
+  for (const name of ['on', 'once', 'addListener', 'emit'] as const)
+    define(name, EventEmitter.prototype[name]);
+  define('_events', Object.create(null));
+  define('_eventsCount', 0);
+  define('exitCode', undefined);
+  define('kill', (_pid: number, signal: NodeJS.Signals | 0 = 'SIGTERM') => {
+    if (signal !== 0) setImmediate(() => own.emit(signal, signal) || thread.exit(1));
+    return true;
+  });
+
+  const { machine, onOutput, args = [] } = thread.process.options;
+  if (machine === undefined) return own;
+  thread.events = own;
+
+  const output = (fd: number): Writable => {
+    const write: Writable['_write'] = (chunk, _encoding, done) => {
+      onOutput?.(String(chunk));
+      done();
+    };
+    return Object.assign(new Writable({ write }), { fd });
+  };
+  define('stdout', output(1));
+  define('stderr', output(2));
+  define('emitWarning', (warning: unknown) => onOutput?.(String(warning)));
+  define('argv', [process.execPath, machine.mainFile, ...args]);
+  define('execArgv', []);
+  for (const name of ['send', 'connected', 'disconnect', 'channel']) define(name, undefined);
+  for (const name of ['abort', 'reallyExit']) define(name, () => process.exit(1));
+  return own;
+}

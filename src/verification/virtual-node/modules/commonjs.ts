@@ -1,0 +1,165 @@
+import NodeModule, { isBuiltin } from 'node:module';
+import { dirname, extname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { type CompiledScript, cached, compile, compileScript } from './compile.ts';
+import { type ModuleId, type Requirer, resolveRequire } from './toolchain.ts';
+
+/** What CommonJS needs from the rest of the loader. */
+export interface ScriptHost {
+  builtin(id: ModuleId): unknown;
+  /** Returns the exports of a file that is no script or JSON of this thread's own. */
+  foreignExports(file: string): { readonly exports: unknown } | undefined;
+  argumentsFor(file: string): unknown[];
+}
+
+type Loader = (module: ScriptModule, file: string) => void;
+
+/** One thread's `node:module`. Packages such as module-alias and tsconfig-paths replace these members. */
+export interface ModuleApi {
+  new (id?: string, parent?: ScriptModule): ScriptModule;
+  readonly _cache: Record<string, ScriptModule | undefined>;
+  readonly _extensions: Record<string, Loader | undefined>;
+  _nodeModulePaths(folder: string): string[];
+  _resolveFilename(request: string, parent?: Requirer, isMain?: boolean, options?: object): ModuleId;
+  _load(request: string, parent?: ScriptModule, isMain?: boolean): unknown;
+}
+
+const resolved = new Map<string, ModuleId>();
+const searchPaths = new Map<string, string[]>();
+
+/** The `module` of a script. */
+class ScriptModule {
+  id: string;
+  filename: string;
+  path: string;
+  paths: string[];
+  parent: ScriptModule | undefined;
+  exports: unknown = {};
+  loaded = false;
+  readonly children: ScriptModule[] = [];
+  readonly #loader: Scripts;
+
+  constructor(loader: Scripts, id: string, parent: ScriptModule | undefined) {
+    this.#loader = loader;
+    this.id = id;
+    this.filename = id;
+    this.path = dirname(id);
+    this.paths = loader.api._nodeModulePaths(this.path);
+    this.parent = parent;
+  }
+
+  require(request: string): unknown {
+    return this.#loader.api._load(request, this);
+  }
+
+  _compile(code: string, filename: string): unknown {
+    return this.#loader.run(this, compileScript(filename, code));
+  }
+}
+
+/** The scripts and JSON files of one thread. */
+export class Scripts {
+  readonly api: ModuleApi;
+  readonly #host: ScriptHost;
+  #main: ScriptModule | undefined;
+
+  constructor(host: ScriptHost) {
+    this.#host = host;
+    const loader = this;
+    class Module extends ScriptModule {
+      constructor(id?: string, parent?: ScriptModule) {
+        super(loader, id ?? '', parent);
+      }
+    }
+
+    const evaluate: Loader = (module, file) => this.#evaluate(module, file);
+    this.api = Object.assign(Module, NodeModule as object, {
+      Module,
+      _cache: Object.create(null),
+      _extensions: { '.js': evaluate, '.json': evaluate, '.node': evaluate },
+      _nodeModulePaths: searchPathsOf,
+      _resolveFilename: resolveFilename,
+      _load: this.#load.bind(this),
+      createRequire: (from: string | URL) =>
+        this.#requireFor(new Module(String(from).startsWith('file:') ? fileURLToPath(from) : String(from))),
+      // Hooks would apply to the real process, and not to this loader.
+      register() {},
+      registerHooks: () => ({ deregister() {} }),
+    });
+  }
+
+  run(module: ScriptModule, { instantiate }: CompiledScript): unknown {
+    const { exports, filename } = module;
+    const wrapper = instantiate(...this.#host.argumentsFor(filename));
+    return wrapper.call(exports, exports, this.#requireFor(module), module, filename, dirname(filename));
+  }
+
+  #load(request: string, parent?: ScriptModule, isMain = false): unknown {
+    const { api } = this;
+    const file = api._resolveFilename(request, parent, isMain);
+    const known = api._cache[file];
+    if (known !== undefined) return known.exports;
+    if (isBuiltin(file)) return this.#host.builtin(file);
+
+    const module = new api(file, parent);
+    if (isMain) {
+      this.#main = module;
+      Object.assign(this.#host.builtin('process') as object, { mainModule: module });
+    }
+    api._cache[file] = module;
+    parent?.children.push(module);
+    try {
+      (api._extensions[extname(file)] ?? api._extensions['.js'])?.(module, file);
+      module.loaded = true;
+    } finally {
+      if (!module.loaded) delete api._cache[file];
+    }
+    return module.exports;
+  }
+
+  #evaluate(module: ScriptModule, file: string): void {
+    // A transpiler, such as ts-node, replaces this method to get the file's text.
+    if (Object.hasOwn(module, '_compile')) {
+      module._compile(process.getBuiltinModule('fs').readFileSync(file, 'utf8'), file);
+      return;
+    }
+    const foreign = this.#host.foreignExports(file);
+    if (foreign !== undefined) {
+      module.exports = foreign.exports;
+      return;
+    }
+
+    const compiled = compile(file);
+    if (compiled.format === 'json') module.exports = JSON.parse(compiled.text);
+    if (compiled.format === 'commonjs') this.run(module, compiled);
+  }
+
+  #requireFor(module: ScriptModule): unknown {
+    const { api } = this;
+    const resolve = (request: string, options?: object): string =>
+      api._resolveFilename(request, module, false, options);
+    resolve.paths = (): string[] => module.paths;
+
+    const require = (request: string): unknown => module.require(request);
+    return Object.assign(require, {
+      resolve,
+      cache: api._cache,
+      extensions: api._extensions,
+      main: this.#main,
+    });
+  }
+}
+
+function searchPathsOf(folder: string): string[] {
+  return [...cached(searchPaths, folder, () => Reflect.get(NodeModule, '_nodeModulePaths')(folder))];
+}
+
+function resolveFilename(
+  request: string,
+  parent?: Requirer,
+  _isMain?: boolean,
+  options?: object,
+): ModuleId {
+  const key = `${parent?.filename}\0${request}\0${JSON.stringify(options)}`;
+  return cached(resolved, key, () => resolveRequire(request, parent, options));
+}

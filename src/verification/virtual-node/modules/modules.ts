@@ -1,0 +1,158 @@
+import { realpathSync } from 'node:fs';
+import { createRequire, isBuiltin } from 'node:module';
+import { isAbsolute } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { must } from '../../../foundation/std/index.ts';
+import { platformUrl } from '../escapes.ts';
+import { withOwnDispatcher } from '../http-clients.ts';
+import { currentThread, runIn } from '../process.ts';
+import { loadAddon } from './addons.ts';
+import { Builtins } from './builtins.ts';
+import { Scripts } from './commonjs.ts';
+import { type CompiledModule, compile, importedId } from './compile.ts';
+import { EsModules, type Namespace, namespaceOf, urlOf } from './es-modules.ts';
+import { LogTransport } from './log-transport.ts';
+import { createScope } from './scope.ts';
+import { names } from './source.ts';
+import type { ModuleId } from './toolchain.ts';
+
+const platformFolder = fileURLToPath(platformUrl);
+const fixture = /[\\/]testing[\\/]fixtures[\\/]/;
+/** Objects of these packages pass between a service and Holdfast, so both must use one copy. */
+const platformPackage =
+  /[\\/]node_modules[\\/](holdfast|zod|kysely|fastify|undici|pg|jose|ws|@bufbuild|@connectrpc)[\\/].*[jt]s$/;
+const threadStream = /[\\/]node_modules[\\/]thread-stream[\\/]index\.js$/;
+
+/** The modules that Node itself has loaded, for all processes. */
+const singletons = new Map<ModuleId, Namespace>();
+
+/**
+ * The modules of the current simulated thread. It evaluates its own copy of each, packages included, and so
+ * loses their state in a crash. Only Holdfast is loaded once for all.
+ */
+export class Modules {
+  readonly #thread = must(currentThread(), 'a simulated thread');
+  readonly #builtins: Builtins;
+  readonly #scripts: Scripts;
+  readonly #modules: EsModules;
+  readonly #scope: unknown[];
+  readonly #foreign = new Map<ModuleId, Namespace>();
+  readonly #entries = new Set<ModuleId>();
+
+  /** `replacements` stand for modules of Node, by their names without `node:`. */
+  constructor(replacements: Readonly<Record<string, unknown>> = {}) {
+    const argumentsFor = (file: string): unknown[] => this.#argumentsFor(file);
+    this.#scripts = new Scripts({
+      argumentsFor,
+      builtin: (id) => this.#builtins.get(id),
+      foreignExports: (file) => this.#foreignExports(file),
+    });
+    this.#modules = new EsModules({
+      argumentsFor,
+      compiled: (id) => this.#ownModule(id),
+      foreignNamespace: (id) => this.#foreignNamespace(id),
+    });
+    this.#builtins = new Builtins(this.#thread, { ...replacements, module: this.#scripts.api });
+    this.#scope = createScope(this.#thread, this.#builtins.get('process'), this.#builtins.get('console'));
+
+    Object.assign(this.#builtins.get('process') as object, {
+      dlopen: (module: { exports: unknown }, file: string) => {
+        module.exports = loadAddon(this.#thread.process, file);
+      },
+    });
+  }
+
+  /** Evaluates this thread's copy of a module, even of one of Holdfast's. */
+  async load(url: string, { isMain = false } = {}): Promise<Namespace> {
+    const file = realpathSync(fileURLToPath(url));
+    this.#entries.add(file);
+    if (isMain) this.#modules.mainFile = file;
+    return this.#import(file);
+  }
+
+  /** Does what `node --require` or `node --import` does, for a file in the working folder. */
+  async preload(how: 'require' | 'import', specifier: string, fromFile: string): Promise<void> {
+    if (how === 'import') await this.#import(importedId(specifier, fromFile));
+    else new this.#scripts.api(fromFile).require(specifier);
+  }
+
+  async #import(id: ModuleId): Promise<Namespace> {
+    await this.#loadSingletons(id);
+    await this.#modules.evaluate(id);
+    return this.#modules.namespace(id);
+  }
+
+  async #loadSingletons(root: ModuleId): Promise<void> {
+    const reached = new Set([root]);
+    for (const id of reached) {
+      for (const request of this.#ownModule(id)?.requests ?? []) reached.add(request.id);
+      if (singletons.has(id) || !this.#isSingleton(id)) continue;
+
+      // Import outside any process, so that its top-level work does not belong to its first importer.
+      const loading = runIn(undefined, () => import(urlOf(id)));
+      this.#thread.process.universe.scheduler.hold(loading.catch(() => {}));
+      singletons.set(id, withOwnDispatcher(await loading));
+    }
+  }
+
+  #isSingleton(id: ModuleId): boolean {
+    if (!isAbsolute(id)) return !isBuiltin(id);
+    if (this.#entries.has(id) || id.endsWith('.json')) return false;
+    if (id.startsWith(platformFolder)) return !fixture.test(id);
+    return this.#thread.process.options.machine === undefined && platformPackage.test(id);
+  }
+
+  #ownModule(id: ModuleId): CompiledModule | undefined {
+    if (isBuiltin(id) || id.endsWith('.node') || this.#isSingleton(id)) return undefined;
+    const compiled = compile(id);
+    return compiled.format === 'module' ? compiled : undefined;
+  }
+
+  #foreignNamespace(id: ModuleId): Namespace {
+    const known = this.#foreign.get(id) ?? (this.#isSingleton(id) ? singletons.get(id) : undefined);
+    if (known !== undefined) return known;
+
+    const exports = this.#scripts.api._load(id, undefined, id === this.#modules.mainFile) as Namespace;
+    const keys = id.endsWith('.json') ? [] : Object.getOwnPropertyNames(Object(exports));
+    const getters = keys
+      .filter((name) => isNamedExport(exports, name))
+      .map((name) => [name, () => exports[name]] as const);
+    const namespace = namespaceOf([...getters, ['default', () => exports]]);
+    this.#foreign.set(id, namespace);
+    return namespace;
+  }
+
+  #foreignExports(file: string): { readonly exports: unknown } | undefined {
+    if (file.endsWith('.node')) return { exports: loadAddon(this.#thread.process, file) };
+    if (threadStream.test(file)) return { exports: LogTransport };
+    if (this.#isSingleton(file)) {
+      return { exports: withOwnDispatcher(runIn(undefined, () => createRequire(file)(file))) };
+    }
+    if (this.#ownModule(file) === undefined) return undefined;
+
+    if (this.#modules.evaluate(file) !== undefined) {
+      const error = new Error(`${file} awaits at the top level, so it cannot be loaded with require().`);
+      throw Object.assign(error, { code: 'ERR_REQUIRE_ASYNC_MODULE' });
+    }
+    const namespace = this.#modules.namespace(file);
+    if ('default' in namespace) Object.defineProperty(namespace, '__esModule', { value: true });
+    return { exports: namespace['module.exports'] ?? namespace };
+  }
+
+  #argumentsFor(file: string): unknown[] {
+    const load = async (specifier: unknown): Promise<Namespace> =>
+      this.#import(importedId(String(specifier), file));
+    // Libraries hide `import()` from compilers in the text of a function.
+    const evaluate = (code: string): unknown =>
+      new Function(names.import, `return ${code.replaceAll(/\bimport\(/g, `${names.import}(`)}`)(load);
+    function makeFunction(...parts: string[]): unknown {
+      return evaluate(String(new Function(...parts)));
+    }
+    return [...this.#scope, load, makeFunction, evaluate];
+  }
+}
+
+/** A function's `name`, `length` and `prototype` are not. */
+function isNamedExport(exports: unknown, name: string): boolean {
+  return typeof exports !== 'function' || Object.prototype.propertyIsEnumerable.call(exports, name);
+}
