@@ -8,8 +8,12 @@ import { BookingApi } from './contracts/booking.ts';
 import { ChatApi } from './contracts/chat.ts';
 import { demo } from './demo/demo.ts';
 
-/** Clients rely on a 504 after this long. By default a slow attempt of a typed operation keeps running. */
-const attemptTimeoutMs = 2_000;
+const retries = {
+  /** Clients rely on a 504 after this long. By default a slow attempt of a typed operation keeps running. */
+  attemptTimeoutMs: 2_000,
+  /** Clients also rely on these being tried on another instance first. By default only reads are. */
+  idempotent: ['PUT /*', 'DELETE /*'],
+};
 
 export default defineSystem({
   name: 'barbershop',
@@ -78,10 +82,10 @@ export default defineSystem({
   gateway: {
     defaults: { errors: 'detail', rateLimit: { perS: 200, burst: 400 } },
     services: {
-      authen: { label: 'authenService', attemptTimeoutMs, inFlightMax: 10, loadAlertPerS: 5 },
-      chat: { label: 'chatService', attemptTimeoutMs, inFlightMax: 10, loadAlertPerS: 5 },
-      booking: { label: 'bookingService', attemptTimeoutMs },
-      analytics: { label: 'analyticsService', attemptTimeoutMs },
+      authen: { label: 'authenService', ...retries, inFlightMax: 10, loadAlertPerS: 5 },
+      chat: { label: 'chatService', ...retries, inFlightMax: 10, loadAlertPerS: 5 },
+      booking: { label: 'bookingService', ...retries },
+      analytics: { label: 'analyticsService', ...retries },
     },
     auth: { service: 'authen' },
   },

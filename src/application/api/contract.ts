@@ -66,7 +66,10 @@ export interface Operation {
    * `Idempotency-Key`. Its handler gets a transaction.
    */
   readonly idempotencyKey?: ((input: never) => string | number) | 'header' | undefined;
-  /** Declares that the handler itself is safe to repeat. By default GET, PUT and DELETE are. */
+  /**
+   * Declares that the handler is safe to repeat, even while it is still running. By default GET is, and PUT
+   * and DELETE are repeated only after a lost connection or a failure response.
+   */
   readonly idempotent?: boolean | undefined;
   /** How long clients and the gateway wait for the response. They send no second request meanwhile. */
   readonly timeoutMs?: number | undefined;

@@ -4,6 +4,7 @@ import type { Clock, Host } from '../../foundation/host/index.ts';
 import type { Observe } from '../../foundation/std/index.ts';
 import type { CallContext, StartTrace } from './context.ts';
 import type { UpstreamState } from './core/explain.ts';
+import type { Repeatability } from './core/repeatability.ts';
 import type { CallTerms } from './core/terms.ts';
 import type { Discovery } from './discovery.ts';
 import type { Exchange, Target } from './driver/exchange.ts';
@@ -33,8 +34,13 @@ export interface CallPreferences {
   readonly timeoutMs?: number | undefined;
   /** Timeout of each attempt. The default comes from the service's policy. */
   readonly attemptTimeoutMs?: number | undefined;
-  /** Whether the call is safe to send twice. By default true for the methods in RFC 9110, 9.2.2. */
+  /**
+   * Whether the call is safe to send twice, even while its first attempt runs. By default reads are, and PUT
+   * and DELETE are repeated only after a lost connection or a failure response.
+   */
   readonly idempotent?: boolean | undefined;
+  /** @internal The service executes the request once, and gives every attempt the same response. */
+  readonly isKeyed?: boolean | undefined;
   /** Calls with the same key go to the same instance, where the policy's balance is ring-hash. */
   readonly key?: string | undefined;
   /** Sends an idempotent call to a second instance when the first takes longer than the service's p95. */
@@ -106,6 +112,8 @@ export interface Calls {
   grpcConnections(): Promise<GrpcConnections>;
   /** @internal For the gateway. It is undefined if links are off. */
   readonly forward?: LinkConnections['forward'] | undefined;
+  /** @internal Classifies a request by its own `idempotent`, the policy's routes, and its method. */
+  repeatability(service: string, method: string, path: string, idempotent?: boolean): Repeatability;
   /** Resolves a service now, so that its first call neither waits nor fails if the registry goes down. */
   prepare(service: string): void;
   /** Returns the client-side state of one service, or of all services called so far. */
@@ -129,7 +137,7 @@ export interface CallsOptions {
 }
 
 /** The part of `Calls` that a transport uses. */
-export interface Caller {
+export interface Caller extends Pick<Calls, 'repeatability'> {
   readonly clock: Clock;
   /** Starts a call; it fails with `failed_precondition` after `close`. */
   start(service: string, exchange: Exchange, options: CallOptions): void;
@@ -140,10 +148,8 @@ export interface Caller {
     service: string,
     preferences: CallPreferences,
     context: CallContext | undefined,
-    idempotent: boolean,
+    repeatability: Repeatability,
   ): CallTerms;
-  /** Whether the method is idempotent or the policy declares the route so. `path` may include a query. */
-  isIdempotent(service: string, method: string, path: string): boolean;
   /** Whether the transport may resend a request that it has already sent. */
   mayRepeat(service: string, terms: CallTerms): boolean;
   /** Returns the given context, else that of the current request, else a new one. */

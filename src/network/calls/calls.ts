@@ -15,6 +15,7 @@ import type {
 } from './caller.ts';
 import { attemptHeader, CallContext, currentContext, timeoutHeader } from './context.ts';
 import type { UpstreamState } from './core/explain.ts';
+import { type Repeatability, repeatabilityOf } from './core/repeatability.ts';
 import type { CallTerms } from './core/terms.ts';
 import { DeclaredRoutes } from './declared-routes.ts';
 import type { Instance } from './discovery.ts';
@@ -28,6 +29,7 @@ import { HttpExchange, type OutgoingRequest } from './http/exchange.ts';
 import { FetchedExchange } from './http/fetched.ts';
 import { listHeaders } from './http/outgoing.ts';
 import { Pools } from './http/pools.ts';
+import { sendReplacedNotice } from './http/replaced-notice.ts';
 import type { CallResponse } from './http/response.ts';
 import { loadPool } from './http/undici.ts';
 import { limits } from './limits.ts';
@@ -37,8 +39,6 @@ import type { UpstreamPolicy } from './policy.ts';
 import { checkPolicies, checkPreferences } from './policy-check.ts';
 import { attemptNames, mergeHeaders } from './propagation.ts';
 import { formatTraceparent } from './trace.ts';
-
-const idempotentMethods = new Set(['GET', 'HEAD', 'PUT', 'DELETE', 'OPTIONS', 'TRACE']);
 
 export function createCalls(options: CallsOptions): Calls {
   return new ProcessCalls(options);
@@ -110,8 +110,10 @@ class ProcessCalls implements Calls, Caller {
   #prepareHttp(service: string, options: RequestOptions): { request: OutgoingRequest; call: CallOptions } {
     const method = (options.method ?? 'GET').toUpperCase();
     const context = this.contextOf(options.context);
-    const idempotent = this.isIdempotent(service, method, options.path);
-    const terms = this.terms(service, options, context, idempotent);
+    const repeatability = options.isKeyed
+      ? 'always'
+      : this.repeatability(service, method, options.path, options.idempotent);
+    const terms = this.terms(service, options, context, repeatability);
     const request = {
       method: method as Dispatcher.HttpMethod,
       path: options.path,
@@ -148,12 +150,13 @@ class ProcessCalls implements Calls, Caller {
     service: string,
     preferences: CallPreferences,
     context: CallContext | undefined,
-    idempotent: boolean,
+    repeatability: Repeatability,
   ): CallTerms {
     checkPreferences(preferences);
     const policy = this.#policies.get(service);
     return {
-      idempotent: preferences.idempotent ?? idempotent,
+      idempotent: repeatability !== 'never',
+      repeatability,
       isWithinRetry: context !== undefined && context.inheritedAttempt > 1,
       key: preferences.key,
       attemptTimeoutMs: preferences.attemptTimeoutMs ?? policy?.attemptTimeoutMs,
@@ -187,19 +190,32 @@ class ProcessCalls implements Calls, Caller {
       const text = `This process calls ${limits.upstreamsMax} services already; are the names made up?`;
       throw new HoldfastError('resource_exhausted', text, { retryable: false });
     }
-    const { host, discovery, zone, observe, detail } = this.#options;
+    const { host, discovery, zone, observe, detail, links } = this.#options;
     const policy = this.#policies.get(service);
     const onInstances = (instances: readonly Instance[]): void => this.#retain(service, instances);
+    const onReplaced = (target: Target): void => sendReplacedNotice(this.#pools, target, links?.clusterKey);
     // A watch serves many requests, so it must not inherit the context of the first.
     const made = this.#outside(
-      () => new UpstreamDriver({ service, host, discovery, policy, zone, observe, detail, onInstances }),
+      () =>
+        new UpstreamDriver({
+          service,
+          host,
+          discovery,
+          policy,
+          zone,
+          observe,
+          detail,
+          onInstances,
+          onReplaced,
+        }),
     );
     this.#upstreams.set(service, made);
     return made;
   }
 
-  isIdempotent(service: string, method: string, path: string): boolean {
-    return idempotentMethods.has(method) || this.#declared.get(service)?.has(method, path) === true;
+  repeatability(service: string, method: string, path: string, idempotent?: boolean): Repeatability {
+    const isListed = this.#declared.get(service)?.has(method, path) === true;
+    return repeatabilityOf(method, idempotent ?? (isListed || undefined));
   }
 
   mayRepeat(service: string, { idempotent, isWithinRetry }: CallTerms): boolean {

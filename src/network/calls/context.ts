@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Clock, Random } from '../../foundation/host/index.ts';
 import type { CallEnded } from './events.ts';
 import { limits } from './limits.ts';
+import type { ReplacedAttempts } from './replaced-attempts.ts';
 import { formatTraceparent, NewTrace, newSpanId, parseTraceparent, type TraceContext } from './trace.ts';
 
 /**
@@ -37,6 +38,7 @@ export class CallContext {
   thrown: unknown;
   readonly #deadlineMs: number | undefined;
   #response: ResponseState | undefined;
+  #replaced: ReplacedAttempts | undefined;
   readonly #random: Random;
   readonly #startTrace: StartTrace;
   readonly #traceparent: unknown;
@@ -76,8 +78,18 @@ export class CallContext {
     return this.#response?.headersSent === true ? 1 : this.attempt;
   }
 
+  /** @internal Whether the caller has got a success from another attempt, while this one is being handled. */
+  get isReplaced(): boolean {
+    const isBeingHandled = this.#response?.headersSent === false;
+    if (!isBeingHandled) return false;
+
+    const sent = parseTraceparent(this.#traceparent, undefined);
+    return sent !== undefined && this.#replaced?.has(sent.spanId) === true;
+  }
+
   /** Ends the deadline and the inherited attempt number when `response` begins. */
-  endsWith(response: ResponseState): void {
+  endsWith(response: ResponseState, replaced?: ReplacedAttempts): void {
+    this.#replaced = replaced;
     // A context can outlive its request, so it keeps the response alive only if something depends on it.
     if (this.#deadlineMs !== undefined || this.attempt > 1) this.#response = response;
   }

@@ -30,6 +30,7 @@ function patternOf(route: string): RegExp {
     throw new HoldfastError('invalid_argument', text);
   }
   const segments = path.split('/').map((segment) => (segment.startsWith(':') ? '[^/]+' : literal(segment)));
+  if (path.endsWith('/*')) segments.splice(-1, 1, '.*');
   return new RegExp(`^${method} ${segments.join('/')}$`);
 }
 

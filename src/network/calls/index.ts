@@ -1,4 +1,4 @@
-export { addresseeHeader, misdirection } from './addressee.ts';
+export { addresseeHeader } from './addressee.ts';
 export type {
   CallPreferences,
   Calls,
@@ -26,6 +26,7 @@ export type { ChosenBy, PassedOver, Sending } from './core/attempt.ts';
 export { Call } from './core/call.ts';
 export type { Outcome, UpstreamEffect, UpstreamEvent, UpstreamReport, Verdict } from './core/events.ts';
 export type { ChoiceState, EndpointState, UpstreamState } from './core/explain.ts';
+export type { Repeatability } from './core/repeatability.ts';
 export type { CallTerms } from './core/terms.ts';
 export { UpstreamCore } from './core/upstream.ts';
 export {
@@ -58,6 +59,7 @@ export {
   CallResponse as Answer,
   type ResponseHeaders,
 } from './http/response.ts';
+export { overrideResponse } from './http/verdict.ts';
 export { limits } from './limits.ts';
 export { takesForwarded } from './link/connections.ts';
 export type { Balance, UpstreamPolicy } from './policy.ts';

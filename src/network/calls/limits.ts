@@ -158,4 +158,8 @@ export const limits = {
   eventStreamSilenceMs: 300_000,
   /** Unread messages of a streamed response before backpressure applies. */
   messagesUnreadMax: 16,
+  /** Replaced attempts that an instance remembers: several times the requests that it has in flight. */
+  replacedAttemptsMax: 10_000,
+  /** How long the notice of a replaced attempt may hold a connection to an instance that hangs. */
+  replacedNoticeTimeoutMs: 2_000,
 } as const;

@@ -1,4 +1,4 @@
-import type { Api } from '../../application/api/index.ts';
+import type { Api, Operation } from '../../application/api/index.ts';
 import type { System } from './config.ts';
 import type { Route } from './gateway.ts';
 
@@ -14,15 +14,15 @@ export function apisOf({ services }: System): Api[] {
 export function withContractRoutes(system: System): System {
   const routes = [...(system.routes ?? [])];
   for (const [service, { api }] of Object.entries(system.services)) {
-    for (const { method, path, isPublic, isRetryable, operation } of api?.bindings ?? []) {
+    for (const { method, path, isPublic, operation } of api?.bindings ?? []) {
       if (!isPublic) continue;
-      const { auth, idempotencyKey, idempotent, timeoutMs, upload } = operation;
+      const { auth, timeoutMs, upload } = operation;
       const route: Route = {
         ...(api?.prefix && { prefix: api.prefix }),
         path,
         methods: [method],
         service,
-        idempotent: idempotencyKey === 'header' ? (idempotent ?? 'with-key') : isRetryable,
+        idempotent: idempotenceOf(method, operation),
         keepLateAttempts: true,
         // A service with its own credentials authenticates requests itself.
         ...(auth && { auth: api?.credentials === undefined ? auth : 'none' }),
@@ -42,6 +42,13 @@ export function withContractRoutes(system: System): System {
     }
   }
   return apisOf(system).length === 0 ? system : { ...system, routes };
+}
+
+/** Returns undefined for a write that declares nothing, so that the policy or the method decides. */
+function idempotenceOf(method: string, { idempotent, idempotencyKey }: Operation): Route['idempotent'] {
+  if (idempotent === false) return false;
+  if (idempotencyKey === undefined) return method === 'GET' ? true : idempotent;
+  return idempotencyKey === 'header' ? (idempotent ?? 'with-key') : 'keyed';
 }
 
 /** Operations count against the rate limit of a written route for their whole prefix. */

@@ -110,10 +110,10 @@ const terms = {
   ),
 };
 
-const idempotence = leaf<boolean | 'with-key'>(
-  'true, false or "with-key"',
-  (value) => typeof value === 'boolean' || value === 'with-key',
-  { enum: [true, false, 'with-key'] },
+const idempotence = leaf<boolean | 'with-key' | 'keyed'>(
+  'true, false, "with-key" or "keyed"',
+  (value) => typeof value === 'boolean' || value === 'with-key' || value === 'keyed',
+  { enum: [true, false, 'with-key', 'keyed'] },
 );
 
 export const route = object('a route { prefix, service }', {

@@ -12,10 +12,11 @@ export type Route<Name extends string = string> = RoutePlace &
      */
     readonly methods?: readonly string[] | undefined;
     /**
-     * Whether its requests may be retried. With `with-key`, only those with an `Idempotency-Key` may. The
-     * default is true for the idempotent methods of RFC 9110, 9.2.2.
+     * Whether its requests may be retried. With `with-key`, only those with an `Idempotency-Key` may.
+     * `keyed` says that the service finds a key in every request. By default reads are retried, and PUT and
+     * DELETE only after a lost connection or a failure response.
      */
-    readonly idempotent?: boolean | 'with-key' | undefined;
+    readonly idempotent?: boolean | 'with-key' | 'keyed' | undefined;
     /** Whether an attempt outlasts the default `attemptTimeoutMs`, and may win until `timeoutMs`. */
     readonly keepLateAttempts?: boolean | undefined;
     /** Requests with the same key go to the same instance. The service is then balanced by ring-hash. */

@@ -210,7 +210,9 @@ it('with keepLateAttempts lets the first attempt win, unless its retry fails fir
     else if (body === 'retry fails') response.writeHead(500).end('second');
   };
   const put = async (body: string) => {
-    const { service } = await serve([slow, slow], { route: { keepLateAttempts: true } });
+    const { service } = await serve([slow, slow], {
+      route: { keepLateAttempts: true, idempotent: 'keyed' },
+    });
     return (await fetch(`${service.address}/authen/x`, { method: 'PUT', body })).text();
   };
   expect(await Promise.all([put('retry hangs'), put('retry fails')])).toEqual(['first', 'second']);

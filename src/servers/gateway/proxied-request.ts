@@ -8,7 +8,7 @@ import {
   must,
 } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
-import { CallContext, type Instance, runInContext } from '../../network/calls/index.ts';
+import { CallContext, type Instance, type Repeatability, runInContext } from '../../network/calls/index.ts';
 import { identityHeader } from '../../network/identity/index.ts';
 import type { ActiveConfig } from './active-config.ts';
 import { admit } from './admission.ts';
@@ -25,8 +25,6 @@ import { originOf } from './forwarded.ts';
 import { badCredentials, callFailed, noCredentials, type Refusal, responseOf } from './refusals.ts';
 import type { ServiceLoad } from './service-load.ts';
 import { bearerToken, dropsToken, type Recognised } from './users.ts';
-
-const idempotentMethods = new Set(['GET', 'HEAD', 'PUT', 'DELETE', 'OPTIONS']);
 
 /**
  * Takes a routed request through authentication, limits and forwarding. Every refusal happens before any byte
@@ -161,6 +159,7 @@ export class ProxiedRequest implements ForwardingObserver {
     const allowsCookies = route.cors?.credentials === true && !route.cors.origins.includes('*');
     const withCookies = hasCors && allowsCookies ? grant(cookiesAllowedHeader) : '';
     const allowed = hasCors ? grant(allowedOriginHeader) + withCookies : '';
+    const repeatability = this.#repeatability();
     const request = {
       method,
       path: this.#found.path,
@@ -172,10 +171,7 @@ export class ProxiedRequest implements ForwardingObserver {
       bodyLength: reader.bodyLength,
       upgrade,
       // A WebSocket handshake may be retried too, because no message is exchanged before its response.
-      isIdempotent:
-        route.idempotent === 'with-key'
-          ? head.valueOf('idempotency-key') !== undefined
-          : (route.idempotent ?? idempotentMethods.has(method)),
+      isIdempotent: repeatability !== 'never',
       trace: this.#context.trace,
       responseLines: responseLines + corsLines,
       hasCors,
@@ -186,6 +182,7 @@ export class ProxiedRequest implements ForwardingObserver {
     client.forward(forwarding);
     forwarding.start(this.#load.upstream, {
       idempotent: forwarding.isRepeatable,
+      repeatability,
       becomesStream: isUpgrade,
       mayLast: true,
       timeoutMs: route.timeoutMs,
@@ -195,6 +192,16 @@ export class ProxiedRequest implements ForwardingObserver {
       key: hashKey(route.hashBy, who, head, this.#found.params),
       context: this.#context,
     });
+  }
+
+  #repeatability(): Repeatability {
+    const { head, method } = this.#client.reader;
+    const { service, idempotent } = this.#route;
+
+    if (idempotent === 'keyed') return 'always';
+    if (idempotent === 'with-key')
+      return head.valueOf('idempotency-key') === undefined ? 'never' : 'always';
+    return this.#activeConfig.options.calls.repeatability(service, method, this.#found.path, idempotent);
   }
 
   #corsLines(): string {

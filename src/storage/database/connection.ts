@@ -2,6 +2,7 @@ import type { DatabaseConnection, QueryResult } from 'kysely';
 import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { BeginOptions, Engine, Result, Session, Statement } from './engine.ts';
 import { type Operation, operationOf } from './operation.ts';
+import { isApplicationWrite, replacedAttemptError } from './replaced-attempt.ts';
 import { type DatabaseHost, withRetries } from './retry.ts';
 import type { DatabaseTelemetry } from './telemetry.ts';
 import type { Catalog } from './values/catalog.ts';
@@ -31,6 +32,7 @@ export class Connection implements DatabaseConnection {
   #session: Session | undefined;
   /** A failed statement fails the whole transaction on both engines, even if the caller catches it. */
   #failure: unknown;
+  #hasApplicationWrite = false;
   /** The catalog to restore if a transaction that changed the schema does not commit. */
   #tablesBefore: Catalog['tables'] | undefined;
 
@@ -41,6 +43,7 @@ export class Connection implements DatabaseConnection {
   executeQuery<R>(statement: Statement): Promise<QueryResult<R>> {
     const { host, telemetry } = this.#options;
     const operation = operationOf(statement.sql);
+    this.#hasApplicationWrite ||= isApplicationWrite(statement, operation.kind);
     const session = this.#session;
     const run = (): Promise<Result> =>
       session === undefined
@@ -74,6 +77,7 @@ export class Connection implements DatabaseConnection {
   }
 
   async commit(): Promise<void> {
+    if (this.#hasApplicationWrite) this.#failure ??= replacedAttemptError();
     if (this.#failure !== undefined) {
       await this.rollback();
       throw this.#failure;
@@ -136,6 +140,12 @@ export class Connection implements DatabaseConnection {
         throw error;
       },
     );
+
+    const replaced = this.#hasApplicationWrite ? replacedAttemptError() : undefined;
+    if (replaced !== undefined) {
+      await session.rollback();
+      throw replaced;
+    }
     await session.commit();
     return result;
   }

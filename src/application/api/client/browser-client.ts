@@ -32,6 +32,7 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
     const all = { ...(typeof common === 'function' ? await common() : common), ...outgoing.headers };
     for (const [name, value] of Object.entries(all)) if (value !== undefined) headers.set(name, value);
     const redirect = [operation.status ?? 0].flat().find(isRedirect);
+    const isUnkeyedWrite = method !== 'GET' && !operation.idempotencyKey;
     const late = new AbortController();
     const timer = timeoutMs && setTimeout(() => late.abort(), timeoutMs);
     const init: RequestInit = {
@@ -47,9 +48,13 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
         const isLast = !isRetryable || attempt === browserLimits.attemptsMax;
         try {
           const response = await request(baseUrl.replace(/\/$/, '') + (api.prefix ?? '') + path, init);
+          const { status } = response;
+          // The refusal of a repeated write may be the effect of its first attempt.
+          const isInconclusive = attempt > 1 && isUnkeyedWrite && status >= 400 && status < 500;
+          if (isInconclusive) break;
           // A browser hides the status (as 0) and the location of a redirect, so the declared status is used.
-          if (isLast || response.status !== 502)
-            return { ...receivedOf(response), status: response.status || (redirect as number) };
+          if (isLast || status !== 502)
+            return { ...receivedOf(response), status: status || (redirect as number) };
         } catch (cause) {
           signal?.throwIfAborted();
           const code = late.signal.aborted ? 'deadline_exceeded' : 'unavailable';
@@ -57,6 +62,7 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
             throw new HoldfastError(code, `${method} ${path} got no response.`, { cause });
         }
       }
+      throw new HoldfastError('unavailable', `${method} ${path} may have succeeded.`);
     } finally {
       clearTimeout(timer);
     }

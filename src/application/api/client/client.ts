@@ -37,7 +37,7 @@ export function createClient<A extends Api>(
 ): Client<A> {
   const transport = (request: Outgoing, options: CallOptions = {}): Promise<Received> => {
     const { binding, path, json, idempotencyKey } = request;
-    const { name, method, isRetryable: idempotent, operation } = binding;
+    const { name, method, operation } = binding;
     const { timeoutMs = operation.timeoutMs } = options;
     const user = options.user && encodeUser(api, options.user);
     // Adding fields to a spread copy makes V8 create a new hidden class for each call.
@@ -53,7 +53,9 @@ export function createClient<A extends Api>(
       timeoutMs,
       attemptTimeoutMs: options.attemptTimeoutMs ?? timeoutMs,
     };
-    const terms = { idempotent, defaultTimeoutMs: limits.callTimeoutMs, ...options, ...stated };
+    const idempotent = options.idempotent ?? operation.idempotent;
+    const isKeyed = operation.idempotencyKey !== undefined && idempotent !== false;
+    const terms = { isKeyed, defaultTimeoutMs: limits.callTimeoutMs, ...options, idempotent, ...stated };
     if (hasOwnBody(operation)) return sendWithFetch(api, fetch, { ...request, headers }, terms);
     const needsHttp = (options.headers ?? options.cookies ?? options.responseBytesMax) !== undefined;
     const link = needsHttp ? undefined : { route: `${method} ${binding.path}`, user, idempotencyKey };

@@ -153,7 +153,7 @@ export class GrpcSide {
       tracestate,
       startTrace: requests?.startTrace,
     });
-    context.endsWith(call);
+    context.endsWith(call, this.#options.intake.replaced);
     if (requests !== undefined) {
       requests.begins(context);
       (call as TracedCall)[traced] = context;

@@ -95,7 +95,7 @@ export class DirectRoutes {
       port.responded(socket);
       responded();
     });
-    context.endsWith(reply);
+    context.endsWith(reply, intake.replaced);
     requests?.begins(context);
     port.requested(socket);
     const request = { params: { [route.param]: segment }, headers, body: raw.body };

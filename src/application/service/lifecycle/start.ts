@@ -25,6 +25,7 @@ import { type AcceptSocket, ownProtocol } from '../port/own-protocol.ts';
 import { PortTls } from '../port/port-tls.ts';
 import type { Endpoint } from '../requests/endpoints.ts';
 import { Intake } from '../requests/intake.ts';
+import { addReplacedRoute } from '../requests/replaced-route.ts';
 import type { Serving } from '../requests/serving.ts';
 import { isLoopback, parseEnvironment, type ServiceEnvironment } from '../settings/environment.ts';
 import { settingsOf } from '../settings/settings.ts';
@@ -240,6 +241,7 @@ class Service implements RunningService {
     this.#telemetry.addRoute(app);
     addFaultRoutes(app, host.faults, requireKey);
     addEjectionRoutes(app, (isEjected) => setEjected(this, this.#parts(), isEjected), requireKey);
+    addReplacedRoute(app, this.#intake.replaced, this.#env.clusterKey);
     addCallsRoute(app, this.#outbound.all, requireKey);
     app.get(`${internalPrefix}settings`, { onRequest: requireKey }, () =>
       settingsOf(this.#env, this.#limits),

@@ -68,7 +68,7 @@ class AdmittedRequest implements StreamHandlers {
     this.#stream = stream;
     this.#startedAtMs = host.clock.nowMs();
     this.#context = contextFromHeaders(raw.headers, host.clock, host.random, requests?.startTrace);
-    this.#context.endsWith(this);
+    this.#context.endsWith(this, serving.intake.replaced);
     requests?.begins(this.#context);
     this.#handled = runInContext(this.#context, () => this.#handle(routed));
   }

@@ -169,7 +169,7 @@ export class LinkEndpoints {
       startTrace: requests?.startTrace,
     });
     const state = { headersSent: false };
-    context.endsWith(state);
+    context.endsWith(state, intake.replaced);
     requests?.begins(context);
     const respond = (status: number, body: string, head?: number | EndpointHeaders): void => {
       if (state.headersSent) return;

@@ -4,6 +4,7 @@ import {
   type CallContext,
   contextFromHeaders,
   isForAnother,
+  ReplacedAttempts,
   runInContext,
 } from '../../../network/calls/serving/index.ts';
 import { type ErrorResponse, errorHeaders, refusal } from '../errors.ts';
@@ -32,6 +33,7 @@ export interface IntakeOptions extends Pick<Serving, 'host' | 'limits' | 'errorB
 export class Intake {
   /** Shared with gRPC. */
   readonly admission: Admission;
+  readonly replaced = new ReplacedAttempts();
   readonly #options: IntakeOptions;
   readonly #pause: PauseGate;
   readonly #abandoned: AbandonedHandlers;
@@ -146,7 +148,7 @@ export class Intake {
   #contextOf({ headers }: IncomingMessage, response: ServerResponse): CallContext {
     const { host, requests } = this.#options;
     const context = contextFromHeaders(headers, host.clock, host.random, requests?.startTrace);
-    context.endsWith(response);
+    context.endsWith(response, this.replaced);
     return context;
   }
 

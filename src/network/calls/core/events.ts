@@ -62,7 +62,12 @@ export type Outcome =
       /** The instance's Retry-After. */
       readonly retryAfterMs?: number | undefined;
     }
-  | { readonly type: 'failed'; readonly error: HoldfastError };
+  | {
+      readonly type: 'failed';
+      readonly error: HoldfastError;
+      /** The instance refused a write, perhaps only because another attempt had already made it. */
+      readonly isInconclusiveRefusal?: boolean | undefined;
+    };
 
 /** @internal */
 export type UpstreamEffect<Token> =

@@ -65,6 +65,18 @@ export function attemptTimedOut<Token>(attempt: Attempt<Token>, nowMs: number): 
   return new HoldfastError('deadline_exceeded', text, { cause: attempt.call.lastError });
 }
 
+/** Replaces a refusal that another attempt of the same write may have caused. */
+export function inconclusiveRefusal<Token>(
+  { call, endpoint }: Attempt<Token>,
+  status: number,
+): HoldfastError {
+  const code = call.lastError?.code === 'deadline_exceeded' ? 'deadline_exceeded' : 'unavailable';
+  const text =
+    `The outcome is unknown: ${placeOf(endpoint)} refused the request with status ${status}, ` +
+    'but another attempt of it may have succeeded.';
+  return new HoldfastError(code, text, { cause: call.lastError, mayHaveExecuted: true });
+}
+
 /** Returns the error marked as possibly executed, because an earlier attempt may have taken effect. */
 export function perhapsExecuted(error: HoldfastError): HoldfastError {
   if (error.mayHaveExecuted) return error;

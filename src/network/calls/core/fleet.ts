@@ -8,6 +8,7 @@ import { createBalancer } from './balance/create.ts';
 import type { Endpoint } from './endpoint.ts';
 import type { UpstreamReport } from './events.ts';
 import { type Counts, countsOf, isSuspect, troubleOf } from './outlier.ts';
+import { isRepeatedWhenSlow } from './retry.ts';
 import { Roster } from './roster.ts';
 import { type CallTerms, takesPlace } from './terms.ts';
 import { preferredZone } from './zone.ts';
@@ -224,7 +225,7 @@ export class Fleet {
   }
 
   #probedBy({ terms }: Chooser, nowMs: number): Endpoint | undefined {
-    const isRepeatable = terms.idempotent && terms.isWithinRetry !== true && terms.isStream !== true;
+    const isRepeatable = isRepeatedWhenSlow(terms);
     for (const endpoint of this.#ejected) {
       if (!endpoint.breaker.takesProbe(isRepeatable, nowMs)) continue;
       if (nowMs < endpoint.avoidUntilMs || this.isFull(endpoint)) continue;

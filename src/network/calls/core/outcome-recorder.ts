@@ -25,8 +25,8 @@ export class OutcomeRecorder {
   ended(attempt: Attempt<unknown>, outcome: Outcome, nowMs: number): void {
     if (isStale(attempt)) return;
     const { endpoint } = attempt;
-    // An invalid request or a local limit says nothing about the instance.
-    if (outcome.type === 'failed' && !outcome.error.retryable) {
+    // An invalid request, a refusal or a local limit says nothing about the instance.
+    if (outcome.type === 'failed' && (!outcome.error.retryable || outcome.isInconclusiveRefusal)) {
       if (attempt.isProbe) endpoint.breaker.freeProbe(nowMs);
       return;
     }

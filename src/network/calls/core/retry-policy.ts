@@ -5,6 +5,7 @@ import type { RetryBudget } from './budget.ts';
 import type { Call } from './call.ts';
 import type { Outcome } from './events.ts';
 import type { Fleet, Prospect } from './fleet.ts';
+import { isUnkeyedWrite } from './repeatability.ts';
 import { mayMove, mayRetry, provablyUnsent } from './retry.ts';
 
 /**
@@ -69,7 +70,8 @@ export class RetryPolicy {
   /**
    * Decides what follows a failure while `other` is in flight. The failure of an overdue attempt's last retry
    * ends the call, which would otherwise wait out its deadline for an instance that probably hangs. A retry
-   * that was never sent says nothing about the request, so the overdue attempt may still win.
+   * that was never sent says nothing about the request, so the overdue attempt may still win. So may a
+   * write, whose copy may have failed because of it.
    */
   decideBeside(
     other: Attempt<unknown>,
@@ -79,6 +81,7 @@ export class RetryPolicy {
   ): 'wait' | 'move' | 'end' {
     if (!other.isOverdue || other.number > failed.number) return 'wait';
     if (mayRetry(outcome, other.call.terms) && this.affordsMove(other, nowMs)) return 'move';
+    if (isUnkeyedWrite(other.call.terms.repeatability)) return 'wait';
     return provablyUnsent(outcome) ? 'wait' : 'end';
   }
 

@@ -9,8 +9,17 @@ import type { CallTerms } from './terms.ts';
 export function mayRetry(outcome: Outcome, terms: CallTerms): boolean {
   if (provablyUnsent(outcome)) return outcome.type === 'failed' && outcome.error.retryable;
   if (!terms.idempotent || terms.isWithinRetry === true) return false;
-  if (outcome.type === 'failed') return outcome.error.retryable;
+  if (terms.repeatability === 'after-failure' && isTimeout(outcome)) return false;
+  if (outcome.type === 'failed') return outcome.error.retryable && !outcome.isInconclusiveRefusal;
   return outcome.verdict !== 'ok';
+}
+
+const gatewayTimeoutStatus = 504;
+
+/** After a timeout, at this hop or a later one, the work may still be going on. */
+function isTimeout(outcome: Outcome): boolean {
+  if (outcome.type === 'failed') return outcome.error.code === 'deadline_exceeded';
+  return outcome.status === gatewayTimeoutStatus;
 }
 
 /** True when the request provably never left: another instance may be tried without waiting. */
@@ -20,6 +29,10 @@ export function provablyUnsent(outcome: Outcome): boolean {
 
 /** Whether the call may be sent again though the attempt in flight may have taken effect. */
 export function mayMove({ terms, attempts, isCommitted }: Call<unknown>, attemptsMax: number): boolean {
-  const { idempotent, isWithinRetry, isStream } = terms;
-  return idempotent && !isWithinRetry && !isStream && !isCommitted && attempts < attemptsMax;
+  return isRepeatedWhenSlow(terms) && !isCommitted && attempts < attemptsMax;
+}
+
+export function isRepeatedWhenSlow(terms: CallTerms): boolean {
+  const { idempotent, repeatability, isWithinRetry, isStream } = terms;
+  return idempotent && repeatability !== 'after-failure' && !isWithinRetry && !isStream;
 }

@@ -1,7 +1,11 @@
+import type { Repeatability } from './repeatability.ts';
+
 /** @internal The resolved options of one call. */
 export interface CallTerms {
   /** The call is safe to send twice, by its method or by declaration. */
   readonly idempotent: boolean;
+  /** Narrows when an idempotent call is sent again. The default is `always`. */
+  readonly repeatability?: Repeatability | undefined;
   /** The call belongs to a request that is itself a retry, so it is not retried once it has been sent. */
   readonly isWithinRetry?: boolean | undefined;
   /** A stream is long-lived and does not count towards the in-flight limit. */

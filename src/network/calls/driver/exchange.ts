@@ -35,6 +35,11 @@ export interface Target {
    * `isStream` the call no longer counts towards the in-flight limit.
    */
   committed(isStream?: boolean): void;
+  /**
+   * Called before a refusal (HTTP 4xx or the equivalent) is passed on. If another attempt of the same write
+   * may have succeeded, it returns the outcome to settle with, and the transport discards the response.
+   */
+  overrideRefusal(status: number): Extract<Outcome, { type: 'failed' }> | undefined;
   /** Called once when the attempt ends, and never after `abort`. */
   settled(outcome: Outcome): void;
 }
@@ -62,6 +67,8 @@ export abstract class Exchange<Sent extends Sending = Sending> {
   context: CallContext | undefined;
   /** The finished attempts, recorded only if there is an observer. */
   ended: AttemptEnded[] | undefined;
+  /** The attempts of an unkeyed write that have taken effect, or still may. */
+  possibleWrites: Set<Target> | undefined;
 
   /** For observers: an HTTP method, or over gRPC `package.Service/Method`. */
   get operation(): string {

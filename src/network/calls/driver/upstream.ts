@@ -8,7 +8,6 @@ import {
   type Observe,
   unreachable,
 } from '../../../foundation/std/index.ts';
-import { addresseeOf } from '../addressee.ts';
 import type { CallContext } from '../context.ts';
 import type { Attempt, Sending } from '../core/attempt.ts';
 import { Call } from '../core/call.ts';
@@ -21,6 +20,7 @@ import type { AttemptEnded, AttemptResult, CallsEvent, Detail } from '../events.
 import { limits } from '../limits.ts';
 import type { UpstreamPolicy } from '../policy.ts';
 import { newSpanId } from '../trace.ts';
+import { AttemptTarget } from './attempt-target.ts';
 import type { Exchange, Target } from './exchange.ts';
 
 /** @internal */
@@ -33,6 +33,8 @@ export interface UpstreamOptions {
   readonly zone?: string | undefined;
   readonly observe?: Observe<CallsEvent> | undefined;
   readonly detail?: Detail | undefined;
+  /** Called for an attempt of a write that may still be running when another attempt has succeeded. */
+  readonly onReplaced?: ((target: Target) => void) | undefined;
   /** Called with every list of instances, so that connections to others can be closed. */
   readonly onInstances?: ((instances: readonly Instance[]) => void) | undefined;
 }
@@ -257,13 +259,17 @@ export class UpstreamDriver implements Upstream {
     });
   }
 
-  /** Called by `AttemptTarget`, as are the five members below. */
+  /** Called by `AttemptTarget`, as are the six members below. */
   newSpanId(): string {
     return newSpanId(this.#options.host.random);
   }
 
   get nowMs(): number {
     return this.#options.host.clock.nowMs();
+  }
+
+  replaced(target: Target): void {
+    this.#options.onReplaced?.(target);
   }
 
   affordsResend(): boolean {
@@ -329,56 +335,3 @@ export class UpstreamDriver implements Upstream {
 const none: readonly AttemptEnded[] = [];
 
 const nothingSent: Sending = { abort() {} };
-
-/** A class instead of closures, so that each attempt allocates only one small object. */
-class AttemptTarget implements Target {
-  readonly #driver: UpstreamDriver;
-  readonly #attempt: Attempt<Exchange>;
-  readonly addressee: string | undefined;
-  #resends = 0;
-
-  constructor(driver: UpstreamDriver, attempt: Attempt<Exchange>, service: string) {
-    this.addressee = addresseeOf(service, attempt.endpoint.instance);
-    this.#driver = driver;
-    this.#attempt = attempt;
-  }
-
-  get instance(): Instance {
-    return this.#attempt.endpoint.instance;
-  }
-
-  get remainingMs(): number {
-    return this.#attempt.call.deadlineMs - this.#attempt.sentAtMs;
-  }
-
-  get attempt(): number {
-    return this.#attempt.number;
-  }
-
-  get spanId(): string {
-    this.#attempt.spanId ||= this.#driver.newSpanId();
-    return this.#attempt.spanId;
-  }
-
-  get isLate(): boolean {
-    return this.#driver.nowMs >= this.#attempt.call.deadlineMs - 1;
-  }
-
-  resend(): number | undefined {
-    if (!this.#driver.affordsResend()) return undefined;
-    this.#resends += 1;
-    return this.#attempt.number + this.#resends;
-  }
-
-  keptWaiting(isKept: boolean): void {
-    this.#driver.keptWaiting(this.#attempt, isKept);
-  }
-
-  committed(isStream?: boolean): void {
-    this.#driver.committed(this.#attempt, isStream);
-  }
-
-  settled(outcome: Outcome): void {
-    this.#driver.settled(this.#attempt, outcome);
-  }
-}

@@ -22,6 +22,7 @@ import {
 import { addresseeHeader } from '../addressee.ts';
 import type { Caller, TransportOptions } from '../caller.ts';
 import { type CallContext, previousAttemptsHeader } from '../context.ts';
+import type { Repeatability } from '../core/repeatability.ts';
 import type { Target } from '../driver/exchange.ts';
 import { limits } from '../limits.ts';
 import { grpcAttemptNames, mergeHeaders } from '../propagation.ts';
@@ -84,7 +85,7 @@ function unary<I extends DescMessage, O extends DescMessage>(
       reject,
     );
     caller.start(service, exchange, {
-      ...caller.terms(service, options.preferences, context, isIdempotent(method)),
+      ...caller.terms(service, options.preferences, context, repeatabilityOfMethod(method)),
       context,
       timeoutMs: caller.timeoutMs(options.timeoutMs, context),
       signal: options.signal,
@@ -145,7 +146,7 @@ async function stream<I extends DescMessage, O extends DescMessage>(
   // A stream has no timeout by default, other than the maximum for any call.
   const requestedMs = options.timeoutMs ?? limits.callTimeoutMsMax;
   caller.start(service, exchange, {
-    ...caller.terms(service, options.preferences, context, false),
+    ...caller.terms(service, options.preferences, context, 'never'),
     context,
     isStream: true,
     attemptTimeoutMs: undefined,
@@ -228,8 +229,7 @@ function pathOf(method: DescMethod): string {
   return `/${method.parent.typeName}/${method.name}`;
 }
 
-function isIdempotent(method: DescMethod): boolean {
-  return (
-    method.idempotency === Idempotency.NO_SIDE_EFFECTS || method.idempotency === Idempotency.IDEMPOTENT
-  );
+function repeatabilityOfMethod({ idempotency }: DescMethod): Repeatability {
+  if (idempotency === Idempotency.NO_SIDE_EFFECTS) return 'always';
+  return idempotency === Idempotency.IDEMPOTENT ? 'declared' : 'never';
 }

@@ -97,6 +97,10 @@ class UnaryAttempt implements Sending, CallSink {
     if (!error.answered) return { type: 'failed', error };
     this.error = error;
     const { retryAfterMs, grpcStatus: status } = error;
-    return { type: 'answered', verdict: verdictOf(error), status, retryAfterMs };
+    const verdict = verdictOf(error);
+
+    const isRefusal = verdict === 'ok' || verdict === 'limited';
+    const override = isRefusal ? this.#target.overrideRefusal(status) : undefined;
+    return override ?? { type: 'answered', verdict, status, retryAfterMs };
   }
 }

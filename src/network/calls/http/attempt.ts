@@ -1,6 +1,6 @@
 import type { Dispatcher } from 'undici';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
-import { addresseeHeader, misdirection } from '../addressee.ts';
+import { addresseeHeader } from '../addressee.ts';
 import { attemptHeader } from '../context.ts';
 import type { Sending } from '../core/attempt.ts';
 import type { Outcome } from '../core/events.ts';
@@ -9,6 +9,7 @@ import { limits } from '../limits.ts';
 import { requestFailure, transportFailure } from './failure.ts';
 import type { Pools } from './pools.ts';
 import type { ResponseHeaders } from './response.ts';
+import { overrideResponse } from './verdict.ts';
 
 /** What one attempt sends. */
 export interface OutgoingMessage extends Dispatcher.DispatchOptions {
@@ -100,9 +101,9 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
     return transportFailure(cause, this.target.instance, this.#hasLeft);
   }
 
-  /** Ends the attempt as not executed if the response comes from another service. */
-  protected endsMisdirected(status: number, headers: ResponseHeaders): boolean {
-    const outcome = misdirection(this.target.instance, status, headers[addresseeHeader] !== undefined);
+  /** Ends the attempt if the response comes from another service, or is an inconclusive refusal. */
+  protected discardsResponse(status: number, headers: ResponseHeaders): boolean {
+    const outcome = overrideResponse(this.target, status, headers[addresseeHeader] !== undefined);
     if (outcome === undefined) return false;
     this.settle(outcome);
     this.abort();

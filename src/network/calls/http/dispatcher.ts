@@ -91,7 +91,8 @@ export class ServiceDispatcher extends BaseDispatcher {
       // A body that cannot be replayed is never resent, even if declared idempotent.
       idempotent: body.isReplayable ? (idempotent ?? undefined) : false,
     };
-    const terms = caller.terms(service, preferences, context, caller.isIdempotent(service, method, path));
+    const repeatability = caller.repeatability(service, method, path, preferences.idempotent);
+    const terms = caller.terms(service, preferences, context, repeatability);
     const timeoutMs = caller.timeoutMs(preferences.timeoutMs, context);
     const isRepeatable = caller.mayRepeat(service, terms);
     const request = {

@@ -96,7 +96,7 @@ export class WholeAttempt extends HttpAttempt {
     status: number,
     headers: ResponseHeaders,
   ): void {
-    if (status < 200 || this.endsMisdirected(status, headers)) return;
+    if (status < 200 || this.discardsResponse(status, headers)) return;
     this.status = status;
     this.headers = headers;
   }

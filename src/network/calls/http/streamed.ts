@@ -134,7 +134,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
     headers: ResponseHeaders,
     statusText?: string,
   ): void {
-    if (status < 200 || this.isSettled || this.endsMisdirected(status, headers)) return;
+    if (status < 200 || this.isSettled || this.discardsResponse(status, headers)) return;
     this.#heardAtMs = this.#exchange.clock.nowMs();
     this.#head = { status, headers, statusText, raw: controller.rawHeaders ?? null };
     if (verdictOfStatus(status) === 'ok') {

@@ -1,4 +1,6 @@
+import { misdirection } from '../addressee.ts';
 import type { Outcome, Verdict } from '../core/events.ts';
+import type { Target } from '../driver/exchange.ts';
 import type { ResponseHeaders } from './response.ts';
 
 /** Classifies an HTTP status by what it indicates about the instance. */
@@ -7,6 +9,17 @@ export function verdictOfStatus(status: number): Verdict {
   if (status === 429) return 'limited';
   // "Not implemented" and "version not supported" are about the request.
   return status < 500 || status === 501 || status === 505 ? 'ok' : 'failed';
+}
+
+/** @internal Returns the failure that replaces a response which must not reach the caller. */
+export function overrideResponse(
+  target: Target,
+  status: number,
+  hasAddressee: boolean,
+): ReturnType<Target['overrideRefusal']> {
+  const isRefusal = status >= 400 && status < 500;
+  if (!isRefusal) return undefined;
+  return misdirection(target.instance, status, hasAddressee) ?? target.overrideRefusal(status);
 }
 
 export function outcomeOfResponse(status: number, headers: ResponseHeaders): Outcome {

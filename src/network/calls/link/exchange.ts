@@ -6,7 +6,7 @@ import { Exchange, type Target } from '../driver/exchange.ts';
 import { responseTooLarge } from '../http/content-coding.ts';
 import type { HttpExchange, WholeAttempt } from '../http/exchange.ts';
 import { CallResponse } from '../http/response.ts';
-import { outcomeOfResponse } from '../http/verdict.ts';
+import { outcomeOfResponse, overrideResponse } from '../http/verdict.ts';
 import { limits } from '../limits.ts';
 import { formatTraceparent } from '../trace.ts';
 import type { LinkConnections } from './connections.ts';
@@ -108,7 +108,7 @@ class LinkAttempt implements Sending {
         return;
       }
       this.response = new CallResponse(status, headers, body);
-      target.settled(outcomeOfResponse(status, headers));
+      target.settled(overrideResponse(target, status, true) ?? outcomeOfResponse(status, headers));
     } else if (outcome.kind === 'down' && outcome.mayHaveBeenDelivered) {
       const text = `The link to ${target.instance.id} at ${authorityOf(target.instance)} gave no response.`;
       target.settled({ type: 'failed', error: new HoldfastError('unavailable', text) });

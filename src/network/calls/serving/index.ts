@@ -22,4 +22,5 @@ export {
   linkMetadata,
   tooLargeStatus,
 } from '../link/wire.ts';
+export { ReplacedAttempts, replacedAttemptsPath } from '../replaced-attempts.ts';
 export { NewTrace } from '../trace.ts';

@@ -58,7 +58,7 @@ export interface RouteRules extends Routed {
   readonly ownTimeoutMs: number | undefined;
   readonly attemptsMax: number;
   /** If undefined, the HTTP method decides. */
-  readonly idempotent: boolean | 'with-key' | undefined;
+  readonly idempotent: Route['idempotent'];
   /** Undefined if the route has no rate limit. */
   readonly rateLimit: RateRules | undefined;
   readonly bodyBytesMax: number;

@@ -1,19 +1,48 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
   addresseeHeader,
-  misdirection,
+  type Calls,
+  overrideResponse,
   type Sending,
   type Target,
   takesForwarded,
 } from '../../../network/calls/index.ts';
+import type { ClientConnection } from './client.ts';
 import type { ConnectionUser, InstanceConnection, ResponseSource } from './connection.ts';
 import { attemptFailure } from './failure.ts';
-import type { Forwarding } from './forwarding.ts';
 import { LinkedRequest, type LinkUser } from './linked-request.ts';
+import type { ConnectionPool } from './pool.ts';
 import { retryAfterMsOf, verdictOf } from './verdict.ts';
 
 /** The maximum number of resends after an idle connection closed while the request was in transit. */
 const resendsMax = 8;
+
+/** The forwarded request that an attempt belongs to. It supplies the bytes and passes on the response. */
+export interface AttemptOwner {
+  readonly pool: ConnectionPool;
+  readonly calls: Calls;
+  readonly client: ClientConnection;
+  readonly request: { readonly method: string; readonly upgrade: string | undefined };
+  readonly isRepeatable: boolean;
+  readonly isGone: boolean;
+  readonly fitsLink: boolean;
+  readonly status: number;
+
+  wholeRequest(authority: string, target: Target): Buffer;
+  writeRequest(connection: InstanceConnection, target: Target, number: number): void;
+  instanceDrained(): void;
+
+  headOf(source: ResponseSource): string;
+  eventsBegin(): void;
+  passHead(source: ResponseSource, bytes: Buffer, from: number, to: number): boolean;
+  passSwitch(connection: InstanceConnection, bytes: Buffer, ended: () => void): void;
+  passHeld(head: string, bytes: readonly Buffer[], from: ResponseSource | undefined): void;
+  responseEnded(): void;
+
+  respondedBadly(attempt: ForwardedAttempt, status: number): void;
+  attemptFailed(attempt: ForwardedAttempt, why: string): void;
+  cutOff(): void;
+}
 
 /** A failure response that is held until it is known whether a retry follows. */
 interface HeldResponse {
@@ -31,7 +60,7 @@ interface HeldResponse {
 export class ForwardedAttempt implements Sending, ConnectionUser, LinkUser {
   readonly method: string;
   readonly target: Target;
-  readonly #forwarding: Forwarding;
+  readonly #forwarding: AttemptOwner;
   #connection: ResponseSource | undefined;
   #number: number;
   #hasLeft = false;
@@ -40,7 +69,7 @@ export class ForwardedAttempt implements Sending, ConnectionUser, LinkUser {
   #resends = 0;
   #held: HeldResponse | undefined;
 
-  constructor(forwarding: Forwarding, target: Target) {
+  constructor(forwarding: AttemptOwner, target: Target) {
     this.#forwarding = forwarding;
     this.method = forwarding.request.method;
     this.target = target;
@@ -97,11 +126,11 @@ export class ForwardedAttempt implements Sending, ConnectionUser, LinkUser {
     // An application that refuses an upgrade does not echo the target-service header, so none is required.
     const hasAddressee =
       status < 400 || (this.mayUpgrade && status !== 421) || head.valueOf(addresseeHeader) !== undefined;
-    const misdirected = misdirection(this.target.instance, status, hasAddressee);
-    if (misdirected !== undefined) {
+    const override = overrideResponse(this.target, status, hasAddressee);
+    if (override !== undefined) {
       this.#dropConnection();
-      this.#forwarding.attemptFailed(this, misdirected.error.message);
-      this.#settle(misdirected);
+      this.#forwarding.attemptFailed(this, override.error.message);
+      this.#settle(override);
       return false;
     }
     const verdict = verdictOf(status);

@@ -8,12 +8,21 @@ import {
   refused,
 } from '../../../network/http1/index.ts';
 import { BodyEnd } from './body-end.ts';
-import type { Forwarding } from './forwarding.ts';
 import { fieldNames } from './headers.ts';
 import { type OwnResponse, textOf } from './own-response.ts';
 import { Pace } from './pace.ts';
 import { ResponseWriter } from './response-writer.ts';
 import type { Tunnel } from './tunnel.ts';
+
+/** Receives the events of a client while its request is being forwarded. */
+export interface ClientListener {
+  /** A part of the response has been sent to the client. */
+  readonly hasBegun: boolean;
+  /** Takes a part of the request body. Returns false for backpressure. */
+  takeBody(bytes: Buffer): boolean;
+  clientDrained(): void;
+  clientGone(): void;
+}
 
 /** The owner of the client connections. */
 export interface ClientConnections {
@@ -38,7 +47,7 @@ export class ClientConnection {
   readonly address: string;
   readonly #owner: ClientConnections;
   readonly #bodyEnd = new BodyEnd();
-  #forwarding: Forwarding | undefined;
+  #forwarding: ClientListener | undefined;
   /** The tunnel, once the connection has been upgraded. */
   tunnel: Tunnel | undefined;
   /** A request is being served. */
@@ -102,7 +111,7 @@ export class ClientConnection {
     this.close();
   }
 
-  forward(forwarding: Forwarding): void {
+  forward(forwarding: ClientListener): void {
     this.#forwarding = forwarding;
     const rest = this.#rest;
     if (this.#bodyEnd.hasCome || rest === undefined) return;

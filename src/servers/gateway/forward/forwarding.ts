@@ -13,8 +13,8 @@ import {
 } from '../../../network/calls/index.ts';
 import { type Translation, translateHeaders } from '../core/public-addresses.ts';
 import { limits } from '../limits.ts';
-import { ForwardedAttempt, notRepeatable } from './attempt.ts';
-import type { ClientConnection } from './client.ts';
+import { type AttemptOwner, ForwardedAttempt, notRepeatable } from './attempt.ts';
+import type { ClientConnection, ClientListener } from './client.ts';
 import type { InstanceConnection, ResponseSource } from './connection.ts';
 import { droppedWithFraming } from './headers.ts';
 import type { ConnectionPool } from './pool.ts';
@@ -59,7 +59,7 @@ export interface ForwardingObserver {
  * Forwards one request, from its head to the last byte of its response. Bytes are streamed with backpressure.
  * Invariant: the client gets one response, either complete or cut off where it broke.
  */
-export class Forwarding extends Exchange<ForwardedAttempt> {
+export class Forwarding extends Exchange<ForwardedAttempt> implements AttemptOwner, ClientListener {
   readonly pool: ConnectionPool;
   readonly calls: Calls;
   readonly client: ClientConnection;

@@ -1,9 +1,16 @@
+import type { Socket } from 'node:net';
 import { writeBatched } from '../../../application/service/index.ts';
 import type { ResponseReader } from '../../../network/http1/index.ts';
 import { ChunkReader, chunked, limits as http1Limits, untilClose } from '../../../network/http1/index.ts';
 import { limits } from '../limits.ts';
-import type { ClientConnection } from './client.ts';
 import { droppedFromResponses, droppedWithFraming, fieldNames } from './headers.ts';
+
+/** The part of a client's connection that responses are written to. */
+interface ResponseRecipient {
+  readonly socket: Socket;
+  readonly reader: { readonly isHttp10: boolean };
+  connectionLine(mayStayOpen: boolean): string;
+}
 
 /**
  * Writes instances' responses to a client, in sequence. Bytes are forwarded unchanged unless the body must be
@@ -12,13 +19,13 @@ import { droppedFromResponses, droppedWithFraming, fieldNames } from './headers.
 export class ResponseWriter {
   /** The latest bytes are not all in the kernel yet, so their buffer must not be reused. */
   needsBytes = false;
-  readonly #client: ClientConnection;
+  readonly #client: ResponseRecipient;
   /** Whether a close-delimited response is chunked, so that the client's connection can stay open. */
   #addsChunking = false;
   /** Decodes a chunked response for an HTTP/1.0 client. */
   #unchunking: ChunkReader | undefined;
 
-  constructor(client: ClientConnection) {
+  constructor(client: ResponseRecipient) {
     this.#client = client;
   }
 

@@ -1,0 +1,107 @@
+import { addresseeOf } from '../addressee.ts';
+import type { Attempt } from '../core/attempt.ts';
+import type { Outcome } from '../core/events.ts';
+import { inconclusiveRefusal } from '../core/failures.ts';
+import { isUnkeyedWrite } from '../core/repeatability.ts';
+import type { Instance } from '../discovery.ts';
+import type { Exchange, Target } from './exchange.ts';
+
+/** The part of an upstream's driver that its attempts use. */
+interface AttemptDriver {
+  readonly nowMs: number;
+  newSpanId(): string;
+  affordsResend(): boolean;
+  replaced(target: Target): void;
+  keptWaiting(attempt: Attempt<Exchange>, isKept: boolean): void;
+  committed(attempt: Attempt<Exchange>, isStream: boolean | undefined): void;
+  settled(attempt: Attempt<Exchange>, outcome: Outcome): void;
+}
+
+/** A class instead of closures, so that each attempt allocates only one small object. */
+export class AttemptTarget implements Target {
+  readonly #driver: AttemptDriver;
+  readonly #attempt: Attempt<Exchange>;
+  readonly addressee: string | undefined;
+  #resends = 0;
+
+  constructor(driver: AttemptDriver, attempt: Attempt<Exchange>, service: string) {
+    this.addressee = addresseeOf(service, attempt.endpoint.instance);
+    this.#driver = driver;
+    this.#attempt = attempt;
+
+    const { terms, token: exchange } = attempt.call;
+    if (isUnkeyedWrite(terms.repeatability)) {
+      exchange.possibleWrites ??= new Set();
+      exchange.possibleWrites.add(this);
+    }
+  }
+
+  get instance(): Instance {
+    return this.#attempt.endpoint.instance;
+  }
+
+  get remainingMs(): number {
+    return this.#attempt.call.deadlineMs - this.#attempt.sentAtMs;
+  }
+
+  get attempt(): number {
+    return this.#attempt.number;
+  }
+
+  get spanId(): string {
+    this.#attempt.spanId ||= this.#driver.newSpanId();
+    return this.#attempt.spanId;
+  }
+
+  get isLate(): boolean {
+    return this.#driver.nowMs >= this.#attempt.call.deadlineMs - 1;
+  }
+
+  resend(): number | undefined {
+    if (!this.#driver.affordsResend()) return undefined;
+    this.#resends += 1;
+    return this.#attempt.number + this.#resends;
+  }
+
+  keptWaiting(isKept: boolean): void {
+    this.#driver.keptWaiting(this.#attempt, isKept);
+  }
+
+  committed(isStream?: boolean): void {
+    this.#driver.committed(this.#attempt, isStream);
+  }
+
+  overrideRefusal(status: number): ReturnType<Target['overrideRefusal']> {
+    if (this.#otherWrites().length === 0) return undefined;
+    return {
+      type: 'failed',
+      error: inconclusiveRefusal(this.#attempt, status),
+      isInconclusiveRefusal: true,
+    };
+  }
+
+  settled(outcome: Outcome): void {
+    const { possibleWrites } = this.#attempt.call.token;
+    if (possibleWrites !== undefined && this.#attempt.isInFlight) {
+      const hasWon = outcome.type === 'answered' && outcome.verdict === 'ok';
+      if (hasWon) for (const other of this.#otherWrites()) this.#driver.replaced(other);
+      else if (hadNoEffect(outcome) && this.#resends === 0) possibleWrites.delete(this);
+    }
+
+    this.#driver.settled(this.#attempt, outcome);
+  }
+
+  /** After a resend, this attempt also stands for the request whose connection was lost. */
+  #otherWrites(): readonly Target[] {
+    const { possibleWrites = [] } = this.#attempt.call.token;
+    return [...possibleWrites].filter((target) => target !== this || this.#resends > 0);
+  }
+}
+
+function hadNoEffect(outcome: Outcome): boolean {
+  if (outcome.type === 'failed') return outcome.isInconclusiveRefusal || !outcome.error.mayHaveExecuted;
+
+  // A 503 without Retry-After may come from a call that the handler made after its write.
+  const wasShed = outcome.verdict === 'overloaded' && outcome.retryAfterMs !== undefined;
+  return wasShed || outcome.verdict === 'limited';
+}

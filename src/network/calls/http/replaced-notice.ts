@@ -1,0 +1,34 @@
+import type { Dispatcher } from 'undici';
+import { keyHeaders } from '../../../foundation/cluster-key/index.ts';
+import { ignore } from '../../../foundation/std/index.ts';
+import type { Target } from '../driver/exchange.ts';
+import { limits } from '../limits.ts';
+import { replacedAttemptsPath } from '../replaced-attempts.ts';
+import type { Pools } from './pools.ts';
+
+const ignoreResponse: Dispatcher.DispatchHandler = {
+  onRequestStart: ignore,
+  onResponseStart: ignore,
+  onResponseData: ignore,
+  onResponseEnd: ignore,
+  onResponseError: ignore,
+};
+
+/**
+ * Tells an instance, best effort, not to commit an attempt. Closing the attempt's connection cannot say that:
+ * a caller that merely stops waiting closes it too, and its handler must run to the end.
+ */
+export function sendReplacedNotice(pools: Pools, target: Target, clusterKey: string | undefined): void {
+  const { instance, spanId } = target;
+  // Only a Holdfast service has the route, and may see the cluster key.
+  const isHoldfast = (instance.metadata?.named ?? instance.metadata?.link) !== undefined;
+  if (!isHoldfast) return;
+
+  const notice = {
+    method: 'PUT',
+    path: `${replacedAttemptsPath}/${spanId}`,
+    headers: { ...keyHeaders(clusterKey) },
+    headersTimeout: limits.replacedNoticeTimeoutMs,
+  };
+  pools.dispatch(instance, notice, ignoreResponse);
+}
