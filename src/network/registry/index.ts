@@ -58,4 +58,4 @@ export type {
   WatchRequest,
 } from './store.ts';
 export type { Change, Position, WatchFrame } from './watch-frame.ts';
-export { decodeFrame, encodeFrame, formatPosition, parsePosition, paths } from './wire.ts';
+export { decodeFrame, encodeFrame, formatPosition, names, parsePosition, paths } from './wire.ts';

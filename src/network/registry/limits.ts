@@ -13,6 +13,8 @@ export const limits = {
    * After its start a registry's list counts as incomplete for this long: three renewals of every instance.
    */
   warmingMs: 6_000,
+  /** Warming goes on while instances keep returning late, up to this long after the start. */
+  warmingMsMax: 60_000,
   /** How often the registry looks for leases that ran out. */
   tickMs: 250,
   /**

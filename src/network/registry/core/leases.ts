@@ -44,6 +44,8 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
   #revision = 0;
   /** Undefined once settled. */
   #warmUntilMs: number | undefined;
+  readonly #warmingMs: number;
+  readonly #startedMs: number;
   #lastMs: number;
   #aliveMs: number;
   #effects: LeasesEffect[] = [];
@@ -56,7 +58,9 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
   }) {
     this.#epoch = options.epoch;
     this.#history = new History(options.historyMax ?? limits.historyMax);
-    this.#warmUntilMs = options.nowMs + (options.warmingMs ?? limits.warmingMs);
+    this.#warmingMs = options.warmingMs ?? limits.warmingMs;
+    this.#startedMs = options.nowMs;
+    this.#warmUntilMs = options.nowMs + this.#warmingMs;
     this.#lastMs = options.nowMs;
     this.#aliveMs = options.nowMs;
   }
@@ -139,12 +143,28 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
     const next: Lease = { instance, bytes, leaseMs, expiresAtMs: nowMs + leaseMs, sequence };
     if (lease === undefined) {
       this.#add(service, next);
+      this.#prolongWarming(event);
     } else {
       if (!isRenewal) this.#supersede(service, lease.instance, instance);
       Object.assign(lease, next);
     }
     if (changed) this.#change({ kind: 'put', revision: this.#revision + 1, service, instance });
     return { result: 'listed', revision: this.#revision, leaseMs };
+  }
+
+  /**
+   * Instances normally return in the first half of the warming period. A later one shows that the registry or
+   * its clients are overloaded, and watchers would drop the live instances that have yet to get through.
+   */
+  #prolongWarming({ sequence = 1, nowMs }: PutEvent): void {
+    if (this.#warmUntilMs === undefined) return;
+
+    const hasTriedBefore = sequence > 1;
+    const isLate = nowMs > this.#startedMs + this.#warmingMs / 2;
+    if (!hasTriedBefore || !isLate) return;
+
+    const untilMs = Math.min(nowMs + this.#warmingMs, this.#startedMs + limits.warmingMsMax);
+    this.#warmUntilMs = Math.max(this.#warmUntilMs, untilMs);
   }
 
   /** Returns the limit that would be exceeded if an instance of this size replaced `lease`, if any. */
