@@ -9,6 +9,7 @@ import type { AnyTables, Migrations } from './migrations/list.ts';
 import type { DatabasePlace } from './place.ts';
 import { type DatabaseHost, withRetries } from './retry.ts';
 import { DatabaseTelemetry, type TelemetryOptions } from './telemetry.ts';
+import { warnOfRenamedJsonKeys } from './values/camel-case.ts';
 import { Catalog } from './values/catalog.ts';
 import { Differences } from './values/differences.ts';
 import { warnerFor } from './warnings.ts';
@@ -70,6 +71,7 @@ export async function openDatabaseOn<Tables = AnyTables>(
   const parts = { engine, host, telemetry, catalog, loadCatalog, differences, warn };
   const database = new Database<Tables>(parts, [...plugins]);
   await (schema === undefined ? loadCatalog() : database.migrate(schema.owner, schema.migrations));
+  warnOfRenamedJsonKeys(plugins, catalog, warn);
   return database;
 }
 

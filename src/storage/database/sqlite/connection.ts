@@ -3,6 +3,7 @@ import type { Result, Statement } from '../engine.ts';
 import { limits } from '../limits.ts';
 import { convertColumn } from '../values/results.ts';
 import { sqliteDecoders } from '../values/types.ts';
+import { addColumnWithComputedDefault, isComputedDefaultRefusal } from './add-column.ts';
 
 interface Prepared {
   readonly statement: StatementSync;
@@ -21,7 +22,17 @@ export class SqliteConnection {
     this.native.exec('PRAGMA temp_store = MEMORY');
   }
 
-  query({ sql, parameters, rawRows }: Statement): Omit<Result, 'server'> {
+  query(statement: Statement): Omit<Result, 'server'> {
+    try {
+      return this.#execute(statement);
+    } catch (error) {
+      if (!isComputedDefaultRefusal(error) || !this.native.isTransaction) throw error;
+      addColumnWithComputedDefault(this.native, statement.sql);
+      return { rows: [] };
+    }
+  }
+
+  #execute({ sql, parameters, rawRows }: Statement): Omit<Result, 'server'> {
     const { statement, returnsRows } = this.#prepared.get(sql) ?? this.#prepare(sql);
     const values = parameters as readonly SQLInputValue[];
     if (returnsRows && rawRows !== undefined) {

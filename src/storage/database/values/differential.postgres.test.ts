@@ -265,3 +265,35 @@ it.each([
   expect(await Promise.all(databases.map(store))).toEqual(expected);
   expect(databases[0].warnings).not.toEqual([]);
 });
+
+it('the type of a computed value depends only on its own expression', async () => {
+  const [, db] = await both([
+    'CREATE TABLE lines (units BIGINT, price NUMERIC(9, 2))',
+    'CREATE TABLE stock (units NUMERIC(9, 1))',
+    'INSERT INTO lines VALUES (2, 1.25), (3, 0.25)',
+    'INSERT INTO stock VALUES (1.5)',
+  ]);
+  const expected = {
+    'SELECT sum(units) FROM lines WHERE price > 0::numeric': [5],
+    'SELECT sum(units) AS "unitCount", sum(price) total, avg(units) FROM lines': [5, '1.50', 2.5],
+    'SELECT sum(units) AS price FROM lines HAVING sum(price) > 0 ORDER BY max(price)': [5],
+    'SELECT sum(units) FILTER (WHERE price > 1) FROM lines': [2],
+    'SELECT sum(units) OVER (ORDER BY price) AS running FROM lines': [3],
+    'SELECT sum(CASE WHEN price > 1 THEN units ELSE 0 END) FROM lines': [2],
+    'SELECT sum(units) FROM lines WHERE EXISTS (SELECT units FROM stock)': [5],
+    'SELECT sum(l.units) a, sum(s.units) b FROM lines l JOIN stock s ON price > 0': [5, '3.0'],
+    'SELECT (SELECT sum(units) FROM lines WHERE price > 0) AS a, 1::numeric AS b': [5, '1'],
+    'WITH t AS (SELECT units u, price * 2 p FROM lines) SELECT sum(t.u) a, sum(t.p) b FROM t': [5, '3.00'],
+    'WITH t AS (SELECT * FROM lines) SELECT sum(t.price) FROM t': ['1.50'],
+    'WITH t (p) AS (SELECT price FROM lines) SELECT sum(p) FROM t': ['1.50'],
+    'SELECT sum(p) FROM (SELECT price FROM lines) t (p)': ['1.50'],
+    'SELECT sum(p) FROM unnest(ARRAY[1.50]::numeric[]) p': ['1.50'],
+    'SELECT * FROM (SELECT sum(units) a, sum(units * price) b FROM lines) t': [5, '3.25'],
+    'SELECT sum(units) a FROM lines UNION ALL SELECT sum(price) FROM lines': ['5'],
+  };
+
+  for (const [query, values] of Object.entries(expected)) {
+    const [row] = await rowsOf(db, query);
+    expect.soft(Object.values(row), query).toEqual(values);
+  }
+});

@@ -22,6 +22,7 @@ export function bindParameters(
 }
 
 function problemOf(value: unknown, system: Engine['system']): string | undefined {
+  if (typeof value === 'string' && system === 'postgresql' && value.includes('\0')) return 'text with NUL';
   if (typeof value === 'string') return value.isWellFormed() ? undefined : 'text with a lone surrogate';
   if (typeof value === 'function' || typeof value === 'symbol') return `a ${typeof value}`;
   if (typeof value === 'object' && value !== null) {

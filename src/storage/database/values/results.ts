@@ -1,6 +1,7 @@
 import type { Engine, Result } from '../engine.ts';
 import { outlineOf } from '../sql-text.ts';
-import type { Catalog } from './catalog.ts';
+import type { Catalog, Column } from './catalog.ts';
+import { SelectList } from './select-list.ts';
 import { sqliteDecoders } from './types.ts';
 
 export function convertColumn(
@@ -22,31 +23,50 @@ export function convertComputed(
 ): void {
   if (computed.length === 0 || rows.length === 0) return;
   if (system === 'sqlite' && !/\b(min|max|coalesce)\s*\(/i.test(sql)) return;
+
   const outline = outlineOf(sql);
-  // `SELECT *` in a UNION does not name its columns.
-  const columns = catalog.namedIn(`${outline} ${computed.join(' ').toLowerCase()}`);
+  const list = new SelectList(outline);
   if (system === 'postgresql') {
-    // Only sum, avg, round and decimal literals turn integers into NUMERIC. Any other NUMERIC, such as the
-    // result of a function, is a decimal.
-    if (!/\b(sum|avg|round) ?\(|\.\d/.test(outline)) return;
-    // Arithmetic on decimals is exact, and stays text so that it is not rounded.
-    const isExact = /\b(numeric|decimal)\b/.test(outline) || columns.some(({ type }) => type === 'numeric');
-    if (!isExact) for (const name of computed) convertColumn(rows, name, parseNumber);
+    for (const name of computed) {
+      if (isComputedFromIntegers(list.sourceOf(name), list, catalog))
+        convertColumn(rows, name, parseNumber);
+    }
     return;
   }
-  for (const [, source, alias] of outline.matchAll(selection)) {
+
+  for (const [, source = '', alias] of outline.matchAll(selection)) {
     const name = computed.find((each) => each.toLowerCase() === alias);
-    const types = new Set(
-      columns.filter((each) => each.name.toLowerCase() === source).map(({ type }) => type),
-    );
+    const types = new Set(columnsOf(source, list, catalog).map(({ type }) => type));
     const decode = types.size === 1 ? sqliteDecoders.get([...types].join()) : undefined;
     if (name !== undefined && decode !== undefined) convertColumn(rows, name, decode);
   }
 }
 
+/** Arithmetic on decimals is exact, and stays text so that it is not rounded. */
+function isComputedFromIntegers(source: string, list: SelectList, catalog: Catalog): boolean {
+  // Only these turn integers into NUMERIC. Any other NUMERIC, such as the result of a function, is a decimal.
+  const widensIntegers = /\b(sum|avg|round) \(|\.\d/.test(source);
+  const hasCast = /\b(numeric|decimal)\b/.test(source);
+  if (!widensIntegers || hasCast) return false;
+
+  const references = new Set(source.match(/[\w.]+/g));
+  const columns = [...references].flatMap((reference) => columnsOf(reference, list, catalog));
+  return !columns.some(({ type }) => type === 'numeric');
+}
+
+/** Returns the columns that a reference such as `price` or `lines.price` may stand for. */
+function columnsOf(reference: string, list: SelectList, catalog: Catalog): readonly Column[] {
+  const [name = '', qualifier] = reference.split('.').reverse();
+  const tables = qualifier ? list.tablesOf(qualifier) : [];
+  const scope = tables.length > 0 ? tables.join(' ') : list.outline;
+
+  const isNamed = (column: Column): boolean => column.name.toLowerCase().replaceAll(/\W/g, '_') === name;
+  return catalog.namedIn(`${scope} ${name}`).filter(isNamed);
+}
+
 /** A selected function whose result has the type of its first argument: captures the column and the alias. */
 const selection =
-  /(?:select|returning|,) ?(?:(?:min|max|coalesce) ?\( ?)+(?:\w+\.)?(\w+)[\w ,.?')]*?\) as (\w+)/g;
+  /(?:select|returning|,) ?(?:(?:min|max|coalesce) ?\( ?)+((?:\w+\.)?\w+)[\w ,.?')]*?\) as (\w+)/g;
 
 /** Refuses an integer that would be rounded, as `node:sqlite` does. */
 export function parseNumber(text: unknown): number {
