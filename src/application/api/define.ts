@@ -1,9 +1,10 @@
-import { isSchema } from '../../foundation/schema/index.ts';
+import { isSchema, nonJsonFields } from '../../foundation/schema/index.ts';
 import { areCallers, HoldfastError } from '../../foundation/std/index.ts';
 import {
   type ApiOptions,
   type Binding,
   bindApi,
+  dataOf,
   type Failure,
   hasOwnBody,
   isRedirect,
@@ -42,10 +43,34 @@ export const defineApi: typeof bindApi = (name, operations, options = {}) => {
         statusProblem(operation) ??
         bodyProblem(binding));
     refuse(`${name}.${binding.name}`, problem);
+    checkJsonTypes(`${name}.${binding.name}`, operation);
     routes.set(route, binding.name);
   }
   return api as never;
 };
+
+/** Refuses an operation that would take effect and then always fail, and warns of one that only may fail. */
+function checkJsonTypes(subject: string, operation: Operation): void {
+  const { input, output, stream, errors = {} } = operation;
+  const results = [
+    ...nonJsonFields(output, 'output', 'output'),
+    ...nonJsonFields(stream, 'output', 'stream'),
+  ];
+  const others = [
+    ...nonJsonFields(input, 'input', 'input'),
+    ...Object.keys(errors).flatMap((reason) =>
+      nonJsonFields(dataOf(operation, reason), 'output', `errors.${reason}`),
+    ),
+  ];
+
+  for (const found of [...results, ...others]) {
+    const text =
+      `${subject} declares ${found.field} as a ${found.type}, which JSON cannot carry: ` +
+      'declare a string, number, array or object, or convert it with a transform.';
+    if (found.isRequired && results.includes(found)) throw new HoldfastError('invalid_argument', text);
+    globalThis.process?.emitWarning(text, 'ContractWarning');
+  }
+}
 
 function unknownOption(given: object, known: readonly string[]): string | undefined {
   const unknown = Object.keys(given).find((option) => !known.includes(option));

@@ -21,6 +21,7 @@ export function dueTimesOf(
   try {
     // The library would take a date for a single run.
     if (cron.includes(':')) throw new Error('It must have five or six fields.');
+    refuseOtherDialects(cron);
     new Intl.DateTimeFormat('en', { timeZone }).format(nowMs);
     const parsed = new Cron(cron, {
       timezone: timeZone,
@@ -34,6 +35,25 @@ export function dueTimesOf(
   } catch (error) {
     return refuse(`The schedule ${name} cannot use "${cron}" in ${timeZone}: ${describeError(error)}`);
   }
+}
+
+/** AWS and Quartz expressions, recognized by their `?`, may parse here and mean other times. */
+function refuseOtherDialects(cron: string): void {
+  if (!cron.includes('?')) return;
+
+  const fields = cron.trim().split(/\s+/);
+  const timeOfDay = fields.slice(0, -3);
+  const [, month = '', weekday = ''] = fields.slice(-3);
+  if ([...timeOfDay, month].some((field) => field.includes('?'))) {
+    throw new Error(
+      'Six fields begin with seconds and have no year, unlike on AWS: remove the year, and write * for ?.',
+    );
+  }
+
+  // Quartz has no day 0, and 1-5 is the working week as cron counts it.
+  const isAmbiguous = /(^|,)[1-7]/.test(weekday) && !weekday.includes('0') && weekday !== '1-5';
+  if (isAmbiguous)
+    throw new Error('Day 1 is Monday here, but Sunday in Quartz and on AWS: name the days, such as MON.');
 }
 
 /**

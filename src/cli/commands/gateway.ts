@@ -7,6 +7,7 @@ import {
   fileVariable,
   gatewayDefaults,
   gatewayRules,
+  gatewayWarnings,
   parseGatewayConfig,
 } from '../../servers/gateway/config/index.ts';
 import { type Invocation, type RunCommand, UsageError } from '../invocation.ts';
@@ -30,7 +31,11 @@ export const run: RunCommand = async (invocation) => {
 async function validate(file: string | undefined, invocation: Invocation): Promise<void> {
   const { config, from } = await configOf(file, invocation);
   const services = plural(new Set(config.routes.map(({ service }) => service)).size, 'service');
-  invocation.out.line(`${from} is right: ${plural(config.routes.length, 'route')} to ${services}.`);
+  const warnings = gatewayWarnings(config);
+  for (const warning of warnings) invocation.err.line(`${from}: ${warning}`);
+
+  const verdict = warnings.length === 0 ? 'is right' : `loads with ${plural(warnings.length, 'warning')}`;
+  invocation.out.line(`${from} ${verdict}: ${plural(config.routes.length, 'route')} to ${services}.`);
 }
 
 async function explain(url: string, invocation: Invocation): Promise<void> {

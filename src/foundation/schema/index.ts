@@ -24,6 +24,7 @@ export { validateJson } from './dates.ts';
 export { differenceOf } from './difference.ts';
 export { encodeInput } from './input.ts';
 export { type Json, toJson } from './json.ts';
+export { nonJsonFields } from './non-json.ts';
 export { type Arrived, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
 export { toJsonQuickly } from './plain-json.ts';
 export {

@@ -7,6 +7,8 @@ import { type OutputOf, problemAt, type Schema, type Validated } from './schema.
 export type WithDates<S extends Schema> = Pick<S, '~standard'> & {
   readonly keepsDates: true;
   /** @internal */
+  readonly wrapped: Schema;
+  /** @internal */
   restore(json: unknown): Promise<unknown>;
 };
 
@@ -20,7 +22,7 @@ export type WithDates<S extends Schema> = Pick<S, '~standard'> & {
 export function withDates<S extends Schema>(schema: S): WithDates<S> {
   // The schema carries the function, so that a page without such a schema does not load it.
   const restore = (json: unknown): Promise<unknown> => restoreDates(schema, json);
-  return { '~standard': schema['~standard'], keepsDates: true, restore };
+  return { '~standard': schema['~standard'], keepsDates: true, wrapped: schema, restore };
 }
 
 /** The type that `decodeOutput` returns for a schema; `void` if there is no schema. */

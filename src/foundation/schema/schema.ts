@@ -43,8 +43,10 @@ export const problemAt = (path: Path, message: string): FieldProblem => ({
 
 /** Formats the first few problems as one line. */
 export function describeProblems(problems: readonly FieldProblem[]): string {
-  const shown = problems
-    .slice(0, 5)
-    .map(({ field, message }) => (field ? `${field}: ${message}` : message));
+  const shown = problems.slice(0, 5).map(({ field, message }) => {
+    // Callers begin their messages with the same words as zod.
+    const text = message.replace(/^Invalid input(: |$)/, '') || 'does not match';
+    return field ? `${field}: ${text}` : text;
+  });
   return shown.join('; ') + (problems.length > shown.length ? '; and more' : '');
 }

@@ -66,6 +66,7 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
       const keys = new KeySet([sharing.signingKey]);
       const isLab = isLabMode(env);
       if (isLab) log.warn('AUTH=lab: any client may use every route, and say who they are.');
+      for (const warning of rules.warnings) log.warn(warning);
       const parts = { host, calls, log, keys, isLab, sharing, coordinator };
       const activeConfig = new ActiveConfig({ ...parts, pool: new ConnectionPool(host.clock) }, rules);
       current = activeConfig;
@@ -82,6 +83,7 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
         changed(next) {
           now = next;
           warnOfChangedUrls(rules, next, log);
+          for (const warning of next.warnings) log.warn(warning);
           activeConfig.adopt(next);
           coordinator.adopt(next.transactions).catch((error) => log.error({ status: 'error', error }));
           log.info('rules changed', { routes: next.routes.length });

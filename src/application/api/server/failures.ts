@@ -4,6 +4,7 @@ import type { EndpointResponse } from '../../service/index.ts';
 import { type Binding, dataOf } from '../contract.ts';
 import { type ApiError, InvalidInput, meaningOf, schemasOfReceived } from '../errors.ts';
 import type { ErrorEnvelope } from '../wire.ts';
+import { hideForeignError } from './foreign-errors.ts';
 
 export const failure = (status: number, error: ErrorEnvelope['error']): EndpointResponse => ({
   status,
@@ -28,7 +29,7 @@ export async function declaredFailure(binding: Binding, error: unknown): Promise
   }
   const isUpstream401 =
     error instanceof HoldfastError && error.answered && error.code === 'unauthenticated';
-  if (!(error instanceof InvalidInput || isUpstream401)) throw error;
+  if (!(error instanceof InvalidInput || isUpstream401)) throw hideForeignError(error);
   // This operation's caller is not at fault, so it must not get the 400 or 401 of a downstream call.
   throw new Error(`A call made by ${name} was rejected`, { cause: error });
 }

@@ -9,6 +9,7 @@ import type { Binding } from '../contract.ts';
 import { choicesOf, jsonSchemaOf } from '../openapi/json-schema.ts';
 import { exactParameter, textOf, urlReader } from '../url.ts';
 import type { OperationRequest } from './exchange.ts';
+import { QuerySpellings } from './query-spellings.ts';
 
 type Request = Pick<EndpointRequest, 'params' | 'query' | 'body'>;
 
@@ -29,14 +30,18 @@ export function requestReader(
 ): (raw: Request, request: OperationRequest) => Promise<Checked> {
   const { operation } = binding;
   const read = inputReader(binding);
+  const spellings = operation.input && !binding.hasBody ? new QuerySpellings(binding) : undefined;
   const parts = (['headers', 'cookies'] as const).flatMap((part) => {
     const schema = operation[part];
     return schema === undefined ? [] : [{ part, schema, read: partReader(schema, part === 'headers') }];
   });
-  return async (raw, given) => {
+
+  return async ({ params, query, body }, given) => {
+    const raw = { params, query: spellings?.normalize(query) ?? query, body };
     let { sent, input } = await acceptedInput(operation.input, read(raw));
     let request = given;
-    const problems = [...(input.problems ?? [])];
+    const problems = [...(input.problems ?? spellings?.dropped(raw, input.value) ?? [])];
+
     for (const { part, schema, read } of parts) {
       const { readings, isDeclared } = read(given[part]);
       const { input: texts } = await acceptedInput(schema, readings);
@@ -78,20 +83,32 @@ function inputReader(binding: Binding): InputReader {
   return (request) => {
     const { body = {} } = hasBody ? request : {};
     if (typeof body !== 'object' || body === null || Array.isArray(body)) return [body];
+
     const exact = exactFieldsOf(request);
-    const readings = exact ? [exact] : read({ ...(hasBody ? {} : request.query), ...request.params });
-    return readings.map((fields) => ({ ...body, ...fields }));
+    if (hasBody) {
+      // The URL supplies only the fields of the path, because the body may be signed.
+      const readings = exact
+        ? [Object.fromEntries(params.map((name) => [name, exact[name]]))]
+        : read(request.params);
+      return readings.map((fields) => ({ ...body, ...fields }));
+    }
+
+    if (exact === undefined) return read({ ...request.query, ...request.params });
+    const covered = new Set([exactParameter, ...Object.keys(exact).map(textOf)]);
+    const others = Object.entries(request.query).filter(([name]) => !covered.has(name));
+    if (others.length === 0) return [exact];
+    return read(Object.fromEntries(others)).map((fields) => ({ ...fields, ...exact }));
   };
 }
 
 /** The fields must agree with the path, on which the gateway and hooks may have based a decision. */
-function exactFieldsOf({ query, params }: Request): object | undefined {
+function exactFieldsOf({ query, params }: Request): Record<string, unknown> | undefined {
   const text = query[exactParameter];
   if (typeof text !== 'string') return undefined;
   try {
     const fields = JSON.parse(text);
     const agrees = Object.entries(params).every(([name, segment]) => textOf(fields[name]) === segment);
-    return agrees && typeof fields === 'object' ? fields : undefined;
+    return agrees && typeof fields === 'object' && fields !== null ? fields : undefined;
   } catch {
     return undefined;
   }

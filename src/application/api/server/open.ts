@@ -7,6 +7,7 @@ import { createClient, type Send } from '../client/client.ts';
 import { type Api, type Binding, hasOwnBody } from '../contract.ts';
 import { limits } from '../limits.ts';
 import type { AuthenticationRequest, OperationRequest } from './exchange.ts';
+import { hideForeignError } from './foreign-errors.ts';
 import { listing } from './listing.ts';
 import { Notifier } from './notifications.ts';
 import { type AnyHandler, endpointOf, type OperationParts } from './operation.ts';
@@ -79,7 +80,9 @@ export async function openService(
     const files = needsTransfers ? await import('./transfers.ts') : undefined;
     const transfers = files && owned(new files.Transfers(context));
     const parts = { ...options, api, context, scope, clients, users, store, notifier, transfers };
-    const endpoints = bindings.map((each) => endpointOf(each, handlers[each.name] as AnyHandler, parts));
+    const endpoints = bindings
+      .map((each) => endpointOf(each, handlers[each.name] as AnyHandler, parts))
+      .map(hidingForeignErrors);
     context.meter.gauge(operationCount, [], (report) => report(bindings.length));
     // Steps may publish, so they resume only now that the outbox is open.
     const actions = participant && owned(participant.serve(options.actions?.(scope) ?? {}));
@@ -94,6 +97,14 @@ export async function openService(
     await close();
     throw error;
   }
+}
+
+/** Covers what runs before the handler and may call an SDK too: authentication, authorization and schemas. */
+function hidingForeignErrors(endpoint: Endpoint): Endpoint {
+  const rethrow = (error: unknown): never => {
+    throw hideForeignError(error);
+  };
+  return { ...endpoint, handle: (request) => endpoint.handle(request).catch(rethrow) };
 }
 
 const authenticator =

@@ -51,3 +51,26 @@ it('uses the default format where errorBody throws, also for a request that is n
   expect(response.status).toBe(404);
   expect(await response.json()).toEqual({ error: { code: 'not_found', message: 'It is gone.' } });
 });
+
+it.each([
+  [{ headers: { 'request-id': 'r1' } }, 500],
+  [{ headers: new Headers({ date: 'today' }) }, 500],
+  [{ response: new Response() }, 500],
+  [{ meta: { headers: {} } }, 500],
+  [{ requestId: 'r1', retryable: false }, 500],
+  [{}, 403],
+  [{ headers: { 'retry-after': '1' }, requestId: 'r1', response: { message: 'No.' } }, 403],
+])('an error with a statusCode and %o gives %i in a contract', async (marks, status) => {
+  const refuse = () => Promise.reject(Object.assign(new Error('key 4242'), { statusCode: 403 }, marks));
+  const operations = { go: { http: 'GET /go' }, me: { http: 'GET /me', auth: 'required' } };
+  const api = defineApi('sdk', operations, { credentials: { header: 'x-key' } });
+  const http = (app) => void app.get('/plain', refuse);
+  const service = implement(api, { authenticate: refuse, handlers: { go: refuse, me() {} }, http });
+  await using app = await startServices([service], { env: { LOG_LEVEL: 'silent' } });
+
+  for (const [path, expected] of Object.entries({ go: status, me: status, plain: 403 })) {
+    const response = await fetch(`${app.address('sdk')}/${path}`, { headers: { 'x-key': 'k' } });
+    expect(response.status).toBe(expected);
+    expect((await response.text()).includes('4242')).toBe(expected === 403);
+  }
+});

@@ -13,6 +13,10 @@ beforeAll(async () => {
   subject = await startUnderTest({
     http(app) {
       mount(app, '/mounted', legacy);
+      mount(app, '/rejecting', async ({ url }, response) => {
+        if (url === '/midway') await new Promise((resolve) => response.write('part', resolve));
+        throw url === '/text' ? 'secret' : new Error('secret');
+      });
       app.post('/by-hand', (request, reply) => void legacy(request.raw, reply.hijack().raw));
       app.post('/signed', async ({ body, raw }) => ({ body, raw: (await buffer(raw)).toString() }));
       app.register(async (scope) => {
@@ -64,4 +68,16 @@ it('text is decoded by its charset, and other routes still take only JSON', asyn
   expect(await post('/accepting', 'text/plain', bytes)).toMatchObject({ status: 400 });
   expect(await post('/accepting', 'text/plain', 'x'.repeat(20_000_000))).toMatchObject({ status: 413 });
   expect(await post('/signed', form, 'a=1')).toMatchObject({ status: 400 });
+});
+
+it.each(['error', 'text'])('a listener that rejects with %s gets a 500', async (path) => {
+  const response = await fetch(subject.url(`/rejecting/${path}`));
+  expect(response.status).toBe(500);
+  expect(await response.text()).not.toContain('secret');
+});
+
+it('the response of a listener that rejects midway is cut off', async () => {
+  await expect(
+    fetch(subject.url('/rejecting/midway')).then((response) => response.text()),
+  ).rejects.toThrow();
 });

@@ -1,5 +1,5 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyReply } from 'fastify';
 
 /**
  * Serves every request below `prefix` with a `node:http` listener, such as an Express app or Koa's
@@ -28,9 +28,30 @@ export function mount(
         for (const [name, value] of Object.entries(reply.getHeaders())) {
           if (value !== undefined) reply.raw.setHeader(name, value);
         }
-        listener(raw, reply.raw);
-        reply.hijack();
+        void runListener(reply, () => listener(raw, reply.raw));
       });
     }
   });
+}
+
+/** A listener that throws or rejects fails only its own request, like any route. */
+async function runListener(reply: FastifyReply, listen: () => unknown): Promise<void> {
+  const { raw: response, request, server } = reply;
+  try {
+    await listen();
+    reply.hijack();
+  } catch (cause) {
+    const error = cause instanceof Error ? cause : new Error('A mounted listener failed', { cause });
+
+    if (!response.headersSent) {
+      response.removeHeader('content-length');
+      response.removeHeader('content-encoding');
+      reply.send(error);
+      return;
+    }
+
+    // The error can only be logged now. The client must not take a partial response for a whole one.
+    server.errorHandler(error, request, reply.hijack());
+    if (!response.writableEnded) response.destroy();
+  }
 }

@@ -9,6 +9,7 @@ import { mayStillCommit, signal } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { misuse } from '../errors.ts';
 import { limits } from '../limits.ts';
+import { refuseUnstorableText } from '../unstorable-text.ts';
 import { storable } from '../values.ts';
 import { type Change, hashKey, newId, notFound, type TransactionLog } from './log.ts';
 import { Outcomes, type WaitOptions } from './outcomes.ts';
@@ -101,6 +102,7 @@ export class Coordinator {
       signal: async (id, name, given, { tx } = {}) => {
         const schema = definition.steps.find((step) => step.name === name)?.payload;
         const payload = (await storable(schema, given, `The signal ${name}`)) ?? null;
+        refuseUnstorableText(payload, `The signal ${name}`, this.#context.database);
         return this.#request(await get(id, tx), tx, (draft, nowMs) => {
           const step = draft.steps.find((each) => each.name === name && each.kind === 'signal');
           if (step !== undefined) return signal(draft, step, payload, nowMs);
@@ -150,6 +152,7 @@ export class Coordinator {
   ): Promise<TransactionRecord> {
     const { host } = this.#context;
     const input = await storable(schema, given, `The input of ${name}`);
+    refuseUnstorableText(input, `The input of ${name}`, this.#context.database);
     const nowMs = Math.floor(host.clock.wallMs());
     const record: TransactionRecord = {
       id: newId(host),

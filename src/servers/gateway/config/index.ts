@@ -19,3 +19,4 @@ export {
   openGatewaySource,
 } from './source.ts';
 export { trustedPeerTest } from './trusted-peers.ts';
+export { gatewayWarnings } from './warnings.ts';

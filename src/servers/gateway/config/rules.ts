@@ -13,6 +13,7 @@ import type {
 import type { Routed } from '../core/route-table.ts';
 import type { GatewayDefaults } from './environment.ts';
 import { defaults, limits } from './limits.ts';
+import { gatewayWarnings } from './warnings.ts';
 
 /** The service that transaction routes lead to, in a thread of the gateway. */
 export const coordinatorName = 'gateway-coordinator';
@@ -31,6 +32,8 @@ export interface GatewayRules {
   readonly transactions: readonly string[];
   readonly auth: AuthRules | undefined;
   readonly trustedPeers: readonly string[];
+  /** The values of the config that can never match, for the log. */
+  readonly warnings: readonly string[];
 }
 
 export interface AuthRules {
@@ -137,6 +140,7 @@ export function gatewayRules(written: GatewayConfig, given: GatewayDefaults): Ga
     transactions: [...new Set(written.routes.flatMap(({ transaction }) => transaction ?? []))],
     auth: authRules(config.auth),
     trustedPeers: config.trustedPeers ?? [],
+    warnings: gatewayWarnings(written),
   };
 }
 

@@ -1,0 +1,47 @@
+import { HoldfastError } from '../../../foundation/std/index.ts';
+
+/** The fields in which SDKs and HTTP clients keep a response, or a part of one. */
+const responseFields = [
+  '$metadata',
+  '$response',
+  'rawResponse',
+  'httpResponse',
+  'responseHeaders',
+  'responseBody',
+];
+
+/** Fields that an application's own error may have too. They count only if they hold a response. */
+const possibleResponseFields = ['response', 'res', 'raw', 'meta'];
+
+/** A server writes these itself, unlike the `Retry-After` or `WWW-Authenticate` of an application's error. */
+const receivedHeader = /^(date|server|connection|content-length|transfer-encoding|.*request-?id)$/i;
+
+/**
+ * Wraps an error that reports another server's response, so that it is logged and becomes a 500. Its status
+ * and message are about this service's own request, and may quote its credentials.
+ */
+export function hideForeignError(error: unknown): unknown {
+  const fields: Record<string, unknown> = Object(error);
+  // An error without a status is hidden in any case.
+  const wouldBeShown = typeof fields.statusCode === 'number' && !(error instanceof HoldfastError);
+  if (!wouldBeShown || !carriesResponse(fields)) return error;
+
+  return new Error(`Another server responded with status ${fields.statusCode}`, { cause: error });
+}
+
+function carriesResponse(error: Record<string, unknown>): boolean {
+  const isAwsV2 = 'requestId' in error && 'retryable' in error;
+  return (
+    isAwsV2 ||
+    areReceivedHeaders(error.headers) ||
+    responseFields.some((name) => error[name] !== undefined) ||
+    possibleResponseFields.some((name) => Object(error[name]).headers !== undefined) ||
+    typeof Object(error.response).status === 'number'
+  );
+}
+
+function areReceivedHeaders(headers: unknown): boolean {
+  const isIterable = headers instanceof Headers || headers instanceof Map;
+  const names = isIterable ? [...headers.keys()] : Object.keys(Object(headers));
+  return names.some((name) => receivedHeader.test(name));
+}

@@ -1,0 +1,86 @@
+import type { Schema } from './schema.ts';
+
+export interface NonJsonField {
+  readonly field: string;
+  readonly type: string;
+  /** Every valid value has the field. */
+  readonly isRequired: boolean;
+}
+
+/** The parts of a valibot schema, or of a zod schema's `def`. Standard Schema itself cannot be inspected. */
+interface SchemaNode {
+  readonly def?: SchemaNode;
+  readonly type?: string;
+  readonly coerce?: boolean;
+  readonly keepsDates?: boolean;
+  readonly shape?: Readonly<Record<string, SchemaNode>>;
+  readonly entries?: Readonly<Record<string, SchemaNode>>;
+  readonly pipe?: readonly { readonly kind: string }[];
+  readonly in?: SchemaNode;
+  readonly out?: SchemaNode;
+  readonly innerType?: SchemaNode;
+  readonly wrapped?: SchemaNode;
+  readonly element?: SchemaNode;
+  readonly item?: SchemaNode;
+  readonly valueType?: SchemaNode;
+  readonly items?: readonly SchemaNode[];
+  readonly options?: readonly SchemaNode[];
+}
+
+const nonJsonTypes = new Set(['bigint', 'set', 'map', 'symbol', 'nan', 'file', 'blob']);
+
+/** A getter in a recursive schema may create a new schema each time. */
+const nodesMax = 2_000;
+
+/**
+ * Finds the fields of a zod or valibot schema that accept (`input`) or yield (`output`) a type that JSON
+ * lacks. Whatever it cannot see is still refused when a value is sent.
+ */
+export function nonJsonFields(
+  schema: Schema | undefined,
+  side: 'input' | 'output',
+  name: string,
+): NonJsonField[] {
+  const found: NonJsonField[] = [];
+  const visited = new Set<SchemaNode>();
+
+  const visit = (given: SchemaNode | undefined, field: string, isRequired: boolean): void => {
+    if (!given || visited.has(given) || visited.size >= nodesMax) return;
+    visited.add(given);
+
+    const node = given.def ?? given;
+    const type = typeof node.type === 'string' ? node.type : '';
+    const isTransformed =
+      Array.isArray(node.pipe) && node.pipe.some(({ kind }) => kind === 'transformation');
+    if (side === 'input' ? node.coerce : isTransformed) return;
+
+    if (nonJsonTypes.has(type)) {
+      found.push({ field, type, isRequired });
+    } else if (type === 'pipe') {
+      visit(side === 'input' ? node.in : node.out, field, isRequired);
+    } else if (type.endsWith('object')) {
+      for (const [key, child] of fieldsOf(node)) visit(child, `${field}.${key}`, isRequired);
+    } else {
+      const isTransparent = node.keepsDates === true || type === 'readonly';
+      for (const child of childrenOf(node)) visit(child, field, isRequired && isTransparent);
+    }
+  };
+
+  const isKnownLibrary = ['zod', 'valibot'].includes(schema?.['~standard'].vendor ?? '');
+  if (isKnownLibrary) visit(schema as SchemaNode, name, true);
+  return found;
+}
+
+function fieldsOf(node: SchemaNode): [string, SchemaNode][] {
+  try {
+    return Object.entries(node.shape ?? node.entries ?? {});
+  } catch {
+    // A getter refers to a schema that is declared later.
+    return [];
+  }
+}
+
+function childrenOf(node: SchemaNode): (SchemaNode | undefined)[] {
+  const { innerType, wrapped, element, item, valueType, items, options } = node;
+  return [innerType, wrapped, element, item, valueType, items, options].flat();
+}

@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { gatewayWarnings } from './warnings.ts';
+
+const route = { prefix: '/shop', service: 'shop' };
+
+it.each([
+  [{ service: 'My Shop' }, 'My Shop'],
+  [{ cors: { origins: ['https://*.shop.example'] } }, '*.shop'],
+  [{ cors: { origins: ['wss://shop.example'] } }, 'wss:'],
+  [{ hashBy: { header: 'x tenant' } }, 'x tenant'],
+  [{ rateLimit: { perS: 1, by: { header: 'x-key:' } } }, 'x-key:'],
+])('names the value in %j that can never match', (terms, value) => {
+  expect(gatewayWarnings({ routes: [{ ...route, ...terms }] })).toEqual([expect.stringContaining(value)]);
+});
+
+it('names an unused policy, and accepts any name for a fixed address', () => {
+  const routes = [{ ...route, service: 'Old_Shop', cors: { origins: ['*', 'http://localhost:3000'] } }];
+  const services = { Old_Shop: { url: 'https://shop.example' }, shpo: { eject: false } };
+  expect(gatewayWarnings({ routes, services })).toEqual([expect.stringContaining('shpo')]);
+});
