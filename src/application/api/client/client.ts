@@ -53,8 +53,9 @@ export function createClient<A extends Api>(
       timeoutMs,
       attemptTimeoutMs: options.attemptTimeoutMs ?? timeoutMs,
     };
-    const idempotent = options.idempotent ?? operation.idempotent;
-    const isKeyed = operation.idempotencyKey !== undefined && idempotent !== false;
+    const declared = options.idempotent ?? operation.idempotent;
+    const isKeyed = operation.idempotencyKey !== undefined && declared !== false;
+    const idempotent = isKeyed || declared;
     const terms = { isKeyed, defaultTimeoutMs: limits.callTimeoutMs, ...options, idempotent, ...stated };
     if (hasOwnBody(operation)) return sendWithFetch(api, fetch, { ...request, headers }, terms);
     const needsHttp = (options.headers ?? options.cookies ?? options.responseBytesMax) !== undefined;
