@@ -19,7 +19,8 @@ export const ranks: readonly (readonly string[])[] = [
   ['verification/simulator', 'verification/checkers', 'verification/virtual-node'],
   ['verification/simulate'],
   ['operations/topology'],
-  ['operations/control', 'operations/engines', 'operations/deploy', 'operations/scenario'],
+  ['operations/control', 'operations/engines', 'operations/deploy'],
+  ['operations/scenario'],
   ['servers'],
   ['cli', 'entries/main', 'entries/testing', 'entries/client', 'entries/telemetry', 'entries/simulate'],
 ];

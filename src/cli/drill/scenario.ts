@@ -63,6 +63,7 @@ export async function startScenario(
     random: new Prng(randomInt(2 ** 31)),
     sleep: (delayMs) => setTimeout(delayMs),
     received: unsupported('received'),
+    mails: unsupported('mails'),
     skip: unsupported('skip'),
   };
   const results: unknown[] = [];

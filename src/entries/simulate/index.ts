@@ -13,11 +13,12 @@
  * });
  * ```
  */
-export { type SimulateOptions, simulate } from '../../operations/scenario/index.ts';
+export { type ProgramOptions, type SimulateOptions, simulate } from '../../operations/scenario/index.ts';
 export {
   defineScenario,
   type External,
   type FaultKind,
+  type ReceivedMail,
   type ReceivedRequest,
   type Scenario,
   type Simulated,

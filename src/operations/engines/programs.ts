@@ -17,21 +17,14 @@ export function findPrograms(engines: readonly EngineName[], path: string): Prog
   if (process.platform === 'win32') {
     throw new HoldfastError('failed_precondition', '--engines does not run on Windows. Use WSL.');
   }
-  const folders = path.split(delimiter).flatMap((folder) => (folder === '' ? [] : resolve(folder)));
-  // Debian and Red Hat keep PostgreSQL's server programs out of PATH.
-  const packaged = globSync(['/usr/lib/postgresql/*/bin', '/usr/pgsql-*/bin']).sort((one, other) =>
-    other.localeCompare(one, 'en', { numeric: true }),
-  );
   const missing: [what: string, packages: string][] = [];
-  const find = (engine: EngineName, name: string, packages: string, more: string[] = []): string => {
+  const find = (engine: EngineName, name: string, packages: string): string => {
     if (!engines.includes(engine)) return '';
-    const found = [...folders, ...more]
-      .map((folder) => join(folder, name))
-      .find((file) => existsSync(file));
+    const found = findProgram(name, path);
     if (found === undefined) missing.push([name, packages]);
     return found ?? '';
   };
-  const initdb = find('postgres', 'initdb', 'postgresql', packaged);
+  const initdb = find('postgres', 'initdb', 'postgresql');
   const patroni = find('postgres', 'patroni', 'patroni python3-etcd');
   const etcd = find('postgres', 'etcd', 'etcd-server');
   const redis = find('redis', 'redis-server', 'redis-server');
@@ -43,6 +36,18 @@ export function findPrograms(engines: readonly EngineName[], path: string): Prog
     throw new HoldfastError('failed_precondition', text);
   }
   return { postgresFolder: initdb && dirname(realpathSync(initdb)), patroni, etcd, redis };
+}
+
+export function findProgram(name: string, path: string): string | undefined {
+  const folders = path.split(delimiter).flatMap((folder) => (folder === '' ? [] : resolve(folder)));
+  // Debian, Red Hat and Homebrew keep PostgreSQL's server programs out of PATH.
+  const packaged = globSync([
+    '/usr/lib/postgresql/*/bin',
+    '/usr/pgsql-*/bin',
+    '/opt/homebrew/opt/postgresql@*/bin',
+  ]);
+  packaged.sort((one, other) => other.localeCompare(one, 'en', { numeric: true }));
+  return [...folders, ...packaged].map((folder) => join(folder, name)).find((file) => existsSync(file));
 }
 
 function lacksEtcdClient(patroni: string): boolean {

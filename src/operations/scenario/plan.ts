@@ -6,17 +6,27 @@ import { HoldfastError, parseEnvFile } from '../../foundation/std/index.ts';
 import {
   type Plan,
   type Program,
-  postgresAddress,
+  simulatedDatabaseUrl,
   simulateLimits,
 } from '../../verification/simulate/index.ts';
 import { Modules, readExports } from '../../verification/virtual-node/index.ts';
 import {
   environmentOf,
   fillPlaceholders,
+  type LaunchSettings,
   loadTopology,
   type ProcessSpec,
   type Topology,
 } from '../topology/index.ts';
+import {
+  checkPrograms,
+  type NodeStart,
+  nodeStartOf,
+  type ProgramOptions,
+  schemaOf,
+  simulatedRedisUrl,
+  standaloneProgram,
+} from './programs.ts';
 
 export interface SystemOptions {
   /**
@@ -30,8 +40,15 @@ export interface SystemOptions {
   readonly systems?: readonly string[] | undefined;
   /** Instances of each service; 2 by default, or as many as the config says. */
   readonly instances?: number | undefined;
-  /** The URL of a PostgreSQL server on which databases may be created. Without it the services use SQLite. */
+  /** Node programs that know nothing of Holdfast, by name. They run alone or beside the services. */
+  readonly programs?: Readonly<Record<string, ProgramOptions>> | undefined;
+  /**
+   * The URL of a PostgreSQL server on which databases may be created. Without it the services use SQLite,
+   * and the programs a private server.
+   */
   readonly postgres?: string | undefined;
+  /** Whether `REDIS_URL` is set. By default it is for programs, and for services that have one. */
+  readonly redis?: boolean | undefined;
 }
 
 interface PlanOptions extends SystemOptions {
@@ -49,76 +66,138 @@ const refuse = (text: string): never => {
   throw new HoldfastError('invalid_argument', text);
 };
 
+const firstInstancePort = 20_000;
+const firstServicePort = 30_000;
+
 /** Works out the processes as `holdfast up` would, without the collector and the console. */
 export async function planOf(options: PlanOptions, dataFolder: string): Promise<Plan> {
-  const { config, without = [], postgres } = options;
+  const { config, without = [] } = options;
+  checkPrograms(options.programs ?? {});
   const file =
     config === undefined ? undefined : config instanceof URL ? fileURLToPath(config) : resolve(config);
   const topology = file === undefined ? await ofServices(options) : await ofConfig(file, options);
   const unknown = without.find((name) => !topology.processes.some(({ service }) => service === name));
   if (unknown !== undefined) refuse(`without names ${unknown}, which is not a service.`);
-  const specs = topology.processes
+
+  const specs = [...topology.processes, ...programSpecs(options, topology)]
     .filter(
       ({ role, service }) =>
         ['registry', 'service', 'gateway'].includes(role) && !without.includes(service),
     )
-    .map((spec, index) => ({ ...spec, port: spec.port || 20_000 + index }));
-  const command = specs.find(({ program }) => program?.command !== undefined);
-  if (command !== undefined) {
-    refuse(`${command.service} is a command, which cannot be simulated: list it in \`without\`.`);
-  }
-  const inherited = Object.entries({ ...(file && envFileBeside(file)), ...process.env }).filter(
-    ([name]) => !notInherited.test(name),
-  );
-  const workingFolder = dirname(file ?? resolve('config'));
-  const settings = {
-    ...{
-      host: '127.0.0.1',
-      clusterKey,
-      dataFolder,
-      workingFolder,
-      gateway: topology.gateway,
-      faults: false,
-    },
-    ...{ collector: undefined, console: () => undefined, broken: undefined },
+    .map((spec, index) => ({ ...spec, port: spec.port || firstInstancePort + index }));
+  const inherited = { ...(file && envFileBeside(file)), ...process.env };
+  const settings: LaunchSettings = {
+    host: '127.0.0.1',
+    clusterKey,
+    dataFolder,
+    workingFolder: dirname(file ?? resolve('config')),
+    gateway: topology.gateway,
+    faults: false,
+    collector: undefined,
+    console: () => undefined,
+    broken: undefined,
     registries: specs
       .filter(({ role }) => role === 'registry')
       .map(({ port }) => `http://127.0.0.1:${port}`),
     environment: {
-      ...Object.fromEntries(inherited),
+      ...Object.fromEntries(Object.entries(inherited).filter(([name]) => !notInherited.test(name))),
+      ...((options.redis ?? 'REDIS_URL' in inherited) && { REDIS_URL: simulatedRedisUrl }),
       LOG_LEVEL: 'warn',
       LOG_FORMAT: 'text',
       HOLDFAST_WORKERS: '1',
     },
   };
-  const urlOf = (service: string): string =>
-    `postgres://holdfast@${postgresAddress.host}:${postgresAddress.port}/${service}`;
-  const programs = fillPlaceholders(specs, settings).map((spec: Spec) => {
-    const { service, instance, port, args, program, define } = spec;
+
+  const starts = nodeStarts(specs, options, settings.workingFolder);
+  const programs = fillPlaceholders(specs, settings).map((spec) => {
+    const start = starts.get(spec.service);
+    if (start === undefined) return serviceProgram(spec, settings, options);
+
+    const servicePort = firstServicePort + [...starts.keys()].indexOf(spec.service);
     const env = {
-      ...environmentOf(spec, settings),
+      ...(options.redis !== false && { REDIS_URL: simulatedRedisUrl }),
+      ...(file !== undefined && environmentOf(spec, { ...settings, environment: {} })),
       ...options.env,
-      // The config may name the real database.
-      DATABASE_URL: postgres === undefined ? undefined : urlOf(service),
-      DATABASE_FILE: undefined,
-      ...(program?.module !== undefined && { HOLDFAST_MODULE: resolve(workingFolder, program.module) }),
-      ...(spec.role === 'registry' && { HOLDFAST_DATA: undefined, DATA_DIR: undefined }),
-      HOLDFAST_SERVICE: service,
     };
-    const main: Program['main'] = async (directory) =>
-      define ? directory.start(await define()) : new Modules().load(spec.main.href, { isMain: true });
-    return { service, instance, port, args, env, main };
+    return standaloneProgram(start, { ...spec, env, servicePort, dataFolder });
   });
-  const apis = topology.systems
-    .flatMap((system) => system.apis ?? [])
-    .filter(({ name }) => !without.includes(name));
+
+  const firstOf = (name: string): Program => programs.find(({ service }) => service === name) as Program;
   return {
     programs,
     clusterKey,
     dataFolder,
-    apis,
+    apis: topology.systems.flatMap(({ apis = [] }) => apis).filter(({ name }) => !without.includes(name)),
     routed: routedServices({ ...topology, processes: specs }),
+    schemas: [...starts].flatMap(([name, start]) => schemaOf(start, firstOf(name))),
+    startServer,
   };
+}
+
+const startServer: Plan['startServer'] = async (kind) => {
+  const { startPrivatePostgres, startPrivateRedis } = await import('../engines/index.ts');
+  return kind === 'postgres' ? startPrivatePostgres() : startPrivateRedis();
+};
+
+function serviceProgram(spec: Spec, settings: LaunchSettings, options: PlanOptions): Program {
+  const { service, instance, port, args, program, define } = spec;
+  const env = {
+    ...environmentOf(spec, settings),
+    ...options.env,
+    // The config may name the real database.
+    DATABASE_URL: options.postgres === undefined ? undefined : simulatedDatabaseUrl(service),
+    DATABASE_FILE: undefined,
+    ...(program?.module !== undefined && {
+      HOLDFAST_MODULE: resolve(settings.workingFolder, program.module),
+    }),
+    ...(spec.role === 'registry' && {
+      HOLDFAST_DATA: undefined,
+      DATA_DIR: undefined,
+      REDIS_URL: undefined,
+    }),
+    HOLDFAST_SERVICE: service,
+  };
+  const main: Program['main'] = async (directory) =>
+    define ? directory.start(await define()) : new Modules().load(spec.main.href, { isMain: true });
+  return { service, instance, port, args, env, main };
+}
+
+/** The instances of the programs that are not `command` services of the config. */
+function programSpecs({ programs = {}, instances }: PlanOptions, { processes }: Topology): Spec[] {
+  return Object.keys(programs).flatMap((name) => {
+    const listed = processes.find(({ service }) => service === name);
+    if (listed?.program?.command !== undefined) return [];
+    if (listed !== undefined) refuse(`A program and a service are both named ${name}.`);
+
+    const main = pathToFileURL(process.execPath);
+    const spec: Spec = { role: 'service', service: name, instance: name, main, port: 0, env: {}, args: [] };
+    return copiesOf(spec, instances ?? simulateLimits.instances);
+  });
+}
+
+/** How each program and each `command` service is started. */
+function nodeStarts(
+  specs: readonly Spec[],
+  { programs = {} }: PlanOptions,
+  cwd: string,
+): Map<string, NodeStart> {
+  const starts = new Map<string, NodeStart>();
+  for (const { service, program } of specs) {
+    const given = programs[service];
+    if (program?.command === undefined) {
+      if (given !== undefined) starts.set(service, given);
+      continue;
+    }
+
+    const start = nodeStartOf(program.command, cwd);
+    if (start === undefined && given?.main === undefined) {
+      refuse(
+        `${service} is a command other than Node, which cannot be simulated: list it in \`without\`.`,
+      );
+    }
+    starts.set(service, { cwd, ...start, ...given, env: { ...start?.env, ...given?.env } });
+  }
+  return starts;
 }
 
 function envFileBeside(configFile: string): object {
@@ -147,6 +226,7 @@ async function ofConfig(file: string, { systems, instances }: PlanOptions): Prom
 
 async function ofServices({
   services = [],
+  programs = {},
   instances = simulateLimits.instances,
 }: PlanOptions): Promise<Topology> {
   const specs: Spec[] = [];
@@ -171,7 +251,7 @@ async function ofServices({
     });
   }
   const names = new Set(specs.map(({ service }) => service).filter(Boolean));
-  if (names.size === 0 || names.size < specs.length)
+  if (names.size + Object.keys(programs).length === 0 || names.size < specs.length)
     refuse('services must be a list of services with different names.');
   const processes = specs.flatMap((spec) => copiesOf(spec, instances));
   return { production: false, faults: false, systems: [], processes, gateway: { routes: [] } };

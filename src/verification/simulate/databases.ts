@@ -4,7 +4,7 @@ import { type Engine, engines, openDatabaseOn } from '../../storage/database/eng
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import { runIn, type VirtualProcess } from '../virtual-node/index.ts';
 import { withFaults } from './engine.ts';
-import { engineApplicationName } from './postgres/address.ts';
+import { engineApplicationName, simulatedDatabaseUrl } from './postgres/address.ts';
 import type { World } from './world.ts';
 
 type Open = typeof engines.open;
@@ -18,6 +18,8 @@ export class Databases {
   readonly #files = new Map<string, Promise<Engine>>();
   readonly #firstOpened = new Map<string, Opened>();
   readonly #direct = new Map<string, Database<AnyTables>>();
+  /** The database of each program, which it may share with another. */
+  #aliases: ReadonlyMap<string, string> = new Map();
 
   constructor(world: World) {
     this.#world = world;
@@ -40,8 +42,14 @@ export class Databases {
   }
 
   /** Prepares the workload's own access to each service's database. Call it in the workload's process. */
-  async openDirectly(): Promise<void> {
+  async openDirectly(ofPrograms: ReadonlyMap<string, string>): Promise<void> {
     const host = nodeHost({ faultsAllowed: false });
+    this.#aliases = ofPrograms;
+    for (const name of ofPrograms.values()) {
+      if (!this.#firstOpened.has(name))
+        this.#firstOpened.set(name, [{ url: simulatedDatabaseUrl(name) }, { host }]);
+    }
+
     for (const [service, [place, { plugins, statementTimeoutMs }]] of this.#firstOpened) {
       const options = { host, plugins, statementTimeoutMs };
       const engine =
@@ -55,7 +63,7 @@ export class Databases {
   }
 
   get(service: string): Database<AnyTables> {
-    const database = this.#direct.get(service);
+    const database = this.#direct.get(this.#aliases.get(service) ?? service);
     if (database !== undefined) return database;
     throw new HoldfastError('invalid_argument', `No simulated service named ${service} has a database.`);
   }

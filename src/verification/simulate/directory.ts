@@ -2,7 +2,7 @@ import { type ServiceDefinition, startService } from '../../application/service/
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { describeError, must } from '../../foundation/std/index.ts';
 import { type Discovery, type Instance, instanceAt } from '../../network/calls/index.ts';
-import { currentProcess } from '../virtual-node/index.ts';
+import { currentProcess, type VirtualProcess } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
 import type { World } from './world.ts';
 
@@ -36,7 +36,7 @@ export class Directory implements Discovery {
     return () => this.#watchers.delete(watcher);
   };
 
-  /** Starts the service in the current process. It stays listed after a crash until its lease would end. */
+  /** Starts the service in the current process. */
   async start(definition: ServiceDefinition): Promise<void> {
     const own = must(currentProcess(), 'a simulated process');
     let incarnation = '';
@@ -58,7 +58,13 @@ export class Directory implements Discovery {
       own.options.onOutput?.(describeError(error));
       return process.exit(1);
     });
-    const instance = { ...instanceAt(name, address), id, metadata, incarnation };
+    this.list(own, name, { ...instanceAt(name, address), id, metadata, incarnation });
+    process.send?.({ state: 'ready' });
+  }
+
+  /** The instance stays listed after a crash of its process until its lease would end. */
+  list(own: VirtualProcess, name: string, instance: Instance): void {
+    const { id } = instance;
     const listed = must(this.#instances.get(name), 'a planned service');
     const change = (make: () => unknown): void => {
       make();
@@ -71,6 +77,5 @@ export class Directory implements Discovery {
         () => listed.get(id) === instance && change(() => listed.delete(id)),
       ),
     );
-    process.send?.({ state: 'ready' });
   }
 }

@@ -1,7 +1,10 @@
 import type { Api } from '../../application/api/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Environment, VirtualProcess } from '../virtual-node/index.ts';
+import type { CallSource, DescribedOperation } from './calls/call.ts';
 import type { Directory } from './directory.ts';
+import type { SchemaSource } from './programs/migration/schema.ts';
+import { type Standalone, startStandalone } from './programs/standalone.ts';
 import { infrastructure } from './traffic.ts';
 import type { World } from './world.ts';
 
@@ -12,8 +15,16 @@ export interface Program {
   readonly port: number;
   readonly env: Environment;
   readonly args?: readonly string[] | undefined;
+  /** Set for a program that knows nothing of Holdfast, and so reports nothing. */
+  readonly standalone?: Standalone | undefined;
   /** Runs in the simulated process, at each of its starts. */
   main(directory: Directory): Promise<unknown>;
+}
+
+export interface StartedServer {
+  /** A URL for PostgreSQL, and the path of a socket for Redis. */
+  readonly address: string;
+  stop(): Promise<void>;
 }
 
 /** What is simulated. */
@@ -25,6 +36,11 @@ export interface Plan {
   readonly routed: readonly string[];
   /** The services' files are in here. It is emptied after each run. */
   readonly dataFolder: string;
+  readonly schemas: readonly SchemaSource[];
+  /** The calls of a recording, or the operations of OpenAPI documents. */
+  readonly calls?: CallSource | DescribedOperation[] | undefined;
+  /** Starts a private server. Resolves to undefined if it is not installed. */
+  startServer(kind: 'postgres' | 'redis'): Promise<StartedServer | undefined>;
 }
 
 /** Starts the programs, and restarts each after a crash. Resolves when all are ready and registered. */
@@ -34,12 +50,20 @@ export async function startPrograms(
   directory: Directory,
 ): Promise<void> {
   for (const { port } of programs) world.universe.network.reserve({ host: 'localhost', port });
-  for (const isRegistry of [true, false]) {
-    const group = programs.filter(({ service }) => isRegistry === (service === infrastructure.registry));
-    await Promise.all(
-      group.map((program) => new Promise<void>((ready) => start(world, program, directory, ready))),
-    );
-  }
+  const startOne = (program: Program): Promise<void> =>
+    new Promise((ready) => start(world, program, directory, ready));
+
+  const registries = programs.filter(({ service }) => service === infrastructure.registry);
+  await Promise.all(registries.map(startOne));
+
+  const others = Map.groupBy(
+    programs.filter((each) => !registries.includes(each)),
+    ({ service }) => service,
+  );
+  const starts = [...others.values()].flatMap((instances) =>
+    instances[0]?.standalone ? startStandalone(world, instances, directory) : instances.map(startOne),
+  );
+  await Promise.all(starts);
 }
 
 function start(

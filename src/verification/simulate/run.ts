@@ -7,7 +7,7 @@ import { Directory } from './directory.ts';
 import { ExternalServer } from './externals.ts';
 import { limits } from './limits.ts';
 import { Outcomes } from './outcomes.ts';
-import type { Lockstep } from './postgres/lockstep.ts';
+import type { Served, Servers } from './programs/servers.ts';
 import { type Plan, startPrograms } from './programs.ts';
 import type { Scenario, Simulated } from './scenario.ts';
 import type { World } from './world.ts';
@@ -23,13 +23,13 @@ export class Run {
   readonly databases: Databases;
   readonly client: VirtualProcess;
   readonly #plan: Plan;
-  readonly #postgres: Lockstep | undefined;
+  readonly #servers: Servers;
   readonly #externals = new Map<string, ExternalServer>();
 
-  constructor(world: World, plan: Plan, postgres: Lockstep | undefined) {
+  constructor(world: World, plan: Plan, servers: Servers) {
     this.world = world;
     this.#plan = plan;
-    this.#postgres = postgres;
+    this.#servers = servers;
     this.databases = new Databases(world);
     this.client = world.universe.spawn({ name: 'client', env: { ...process.env } });
     runs.set(world.universe, this);
@@ -40,14 +40,14 @@ export class Run {
     const { world, client } = this;
     try {
       mkdirSync(this.#plan.dataFolder, { recursive: true });
-      await this.#postgres?.serve(world);
+      const served = await this.#servers.serve(world);
       for (const [origin, handle] of Object.entries(scenario.externals ?? {})) {
         this.#externals.set(new URL(origin).origin, new ExternalServer(world, origin, handle));
       }
       const simulated = await world.complete(
         client,
         'The start of the services',
-        () => this.#start(),
+        () => this.#start(served),
         limits.startMsMax,
       );
       world.story.splice(0, Number.POSITIVE_INFINITY, ...world.story.filter(({ type }) => type === 'note'));
@@ -65,7 +65,7 @@ export class Run {
     }
   }
 
-  async #start(): Promise<Simulated> {
+  async #start(served: Served): Promise<Simulated> {
     const { world, client, outcomes } = this;
     const { programs } = this.#plan;
     const directory = new Directory(
@@ -73,11 +73,12 @@ export class Run {
       programs.map(({ service }) => service),
     );
     await startPrograms(world, programs, directory);
-    await this.databases.openDirectly();
+    await this.databases.openDirectly(served.databases);
     const address = (name: string): string => {
       const found = programs.find(({ service, instance }) => service === name || instance === name);
+      const servicePort = found?.service === name ? found.standalone?.servicePort : undefined;
       return found
-        ? `http://127.0.0.1:${found.port}`
+        ? `http://127.0.0.1:${servicePort ?? found.port}`
         : leave(client, `called ${name}`, 'add it or a stand-in to the services');
     };
     const hasRegistry = programs.some(({ service }) => service === 'registry');
@@ -90,6 +91,7 @@ export class Run {
       client: calls.client,
       database: (name) => this.databases.get(name) as never,
       received: (origin) => this.#external(origin).received,
+      mails: () => served.mails,
       random: client.random('workload'),
       sleep: (delayMs) => client.sleep(delayMs),
       skip(byMs) {
@@ -139,7 +141,7 @@ export class Run {
   async #close(): Promise<void> {
     await this.world.universe.close();
     await this.databases.close();
-    await this.#postgres?.release();
+    await this.#servers.release();
     rmSync(this.#plan.dataFolder, { recursive: true, force: true });
     this.world.scheduler.throwIfFailed();
   }

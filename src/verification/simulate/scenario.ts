@@ -3,6 +3,7 @@ import type { Prng } from '../../foundation/std/index.ts';
 import type { Calls } from '../../network/calls/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import type { External, ReceivedRequest } from './externals.ts';
+import type { ReceivedMail } from './smtp/mail.ts';
 import type { FaultKind } from './world.ts';
 
 /** What a workload and an invariant use the system through. */
@@ -16,6 +17,8 @@ export interface Simulated {
   database<Tables = AnyTables>(service: string): Database<Tables>;
   /** The requests that the stand-in for an origin has handled. */
   received(origin: string): readonly ReceivedRequest[];
+  /** The mails that the stand-in for SMTP has accepted. */
+  mails(): readonly ReceivedMail[];
   /** Seeded random numbers. */
   readonly random: Prng;
   /** Lets time pass. */

@@ -3,7 +3,7 @@ import { LeftSimulation, virtualizeNode } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
 import type { OutcomeCounts } from './outcomes.ts';
 import { ServerUnusable } from './postgres/errors.ts';
-import type { Lockstep } from './postgres/lockstep.ts';
+import { Servers } from './programs/servers.ts';
 import type { Plan } from './programs.ts';
 import { reportFailure, type SimulationFailure } from './report.ts';
 import { Run } from './run.ts';
@@ -42,11 +42,12 @@ export class Simulation<Result> {
   readonly #plan: Plan;
   readonly #scenario: Scenario<Result>;
   readonly #settings: SimulationSettings;
-  #postgres: Lockstep | undefined;
+  readonly #servers: Servers;
   #hasTestedSomething: boolean;
 
   constructor(plan: Plan, scenario: Scenario<Result>, settings: SimulationSettings) {
     this.#plan = plan;
+    this.#servers = new Servers(plan);
     this.#scenario = scenario;
     this.#settings = settings;
     this.#hasTestedSomething = scenario.allowOnlyErrors === true;
@@ -54,9 +55,7 @@ export class Simulation<Result> {
 
   /** Starts the services once. That loads their modules, and creates the tables on PostgreSQL. */
   async open(): Promise<void> {
-    const { postgres } = this.#settings;
-    if (postgres !== undefined)
-      this.#postgres = await (await import('./postgres/lockstep.ts')).Lockstep.open(postgres);
+    await this.#servers.open(this.#settings.postgres);
     const world = new World(0, []);
     // Whatever this start leaves in the tables has expired when a seed begins.
     world.universe.epochMs -= 60_000;
@@ -68,12 +67,12 @@ export class Simulation<Result> {
     };
     world.scheduler.after(500, waitForModules);
     const { externals } = this.#scenario;
-    await new Run(world, this.#plan, this.#postgres).play({ externals, workload() {}, invariant() {} });
-    await this.#postgres?.snapshot();
+    await new Run(world, this.#plan, this.#servers).play({ externals, workload() {}, invariant() {} });
+    await this.#servers.snapshot();
   }
 
   async close(): Promise<void> {
-    await this.#postgres?.close();
+    await this.#servers.close();
   }
 
   /** Rejects with a `SimulationFailure`, or with `failed_precondition` if the code leaves the simulation. */
@@ -90,7 +89,7 @@ export class Simulation<Result> {
 
   async #play(seed: number, only?: readonly string[]): Promise<Played> {
     const world = new World(seed, this.#scenario.faults ?? faultKinds, only && new Set(only));
-    const run = new Run(world, this.#plan, this.#postgres);
+    const run = new Run(world, this.#plan, this.#servers);
     try {
       await run.play(this.#scenario);
       return { run };

@@ -4,7 +4,7 @@ import { Conversation, type Message } from './messages.ts';
 import { durationOf, type StoryEvent, type World } from './world.ts';
 
 /** The traffic of these processes is not shown and gets no faults. */
-export const infrastructure = { registry: 'registry', postgres: 'postgres' } as const;
+export const infrastructure = { registry: 'registry', 'data servers': 'data servers' } as const;
 
 /** Decides what happens to each message between two processes, and puts it into the story. */
 export class Traffic {

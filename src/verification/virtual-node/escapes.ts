@@ -26,8 +26,9 @@ export const escapes: Readonly<Record<string, readonly [string, string]>> = {
 
 /** Code did something that cannot be simulated. This does not indicate a bug in the services. */
 export class LeftSimulation extends HoldfastError {
-  constructor(what: string, instead: string) {
-    const place = callerPlace();
+  static readonly callerPlace = callerPlace;
+
+  constructor(what: string, instead: string, place = callerPlace()) {
     const at = place === undefined ? '' : ` at ${place}`;
     super('failed_precondition', `The code left the simulation${at}: it ${what}. Instead, ${instead}.`);
   }
@@ -40,17 +41,19 @@ export function leave(process: VirtualProcess, what: string, instead: string): n
   throw error;
 }
 
-/** Returns the innermost place on the stack that is in the user's own code. */
+/** Returns the innermost place on the stack that is in the user's own code, or else in a package. */
 function callerPlace(): string | undefined {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 100;
   const { stack = '' } = new Error();
   Error.stackTraceLimit = stackTraceLimit;
   const frames = stack.matchAll(/^ +at (?:.*\(|async )?((?:file:\/\/|\/|[A-Z]:\\).*)(:\d+:\d+)\)?$/gm);
-  for (const [, source = '', position] of frames) {
-    const file = source.startsWith('file:') ? fileURLToPath(source) : source;
-    const isPlatform = file.startsWith(fileURLToPath(platformUrl)) && !file.endsWith('.test.ts');
-    if (!isPlatform && !/[\\/]node_modules[\\/]/.test(file)) return file + position;
-  }
-  return undefined;
+
+  const places = [...frames]
+    .map(
+      ([, source = '', position]) =>
+        (source.startsWith('file:') ? fileURLToPath(source) : source) + position,
+    )
+    .filter((place) => !place.startsWith(fileURLToPath(platformUrl)) || place.includes('.test.ts:'));
+  return places.find((place) => !/[\\/]node_modules[\\/]/.test(place)) ?? places[0];
 }

@@ -178,6 +178,7 @@ export class Endpoint {
     if (bytes.length > 0 && this.process.isAlive) {
       if (this.#written.push(bytes) === 1) this.#network.scheduler.after(0, () => this.#flush());
       this.#unreadBytes += bytes.length;
+      this.process.lastSentMs = this.#network.scheduler.nowMs;
     }
     if (this.#unreadBytes <= limits.unreadBytesMax) done?.();
     else this.#onDrained = done;
@@ -225,6 +226,7 @@ export class Endpoint {
       if (typeof item !== 'string') this.end('reset');
       return;
     }
+    if (item === 'reset' && this.isClient) this.process.hasLostConnection = true;
     this.#inbox.push(...(this.#isHttp2 && typeof item !== 'string' ? http2Frames(item) : [item]));
     this.process.wake(() => this.#read());
   }

@@ -69,6 +69,10 @@ export class VirtualProcess implements Thread {
   pausedUntilMs = 0;
   /** How far the wall clock is wrong. */
   clockErrorMs = 0;
+  /** When it last wrote to a connection. */
+  lastSentMs = 0;
+  /** Whether a connection that it opened has been reset. */
+  hasLostConnection = false;
   /** HTTP/2 is native code that uses the real event loop. */
   usesHttp2 = false;
   /** Counts the earlier processes of the same name, so that each draws other random numbers. */

@@ -93,6 +93,11 @@ export class Backend {
     return this.#notifications.splice(0);
   }
 
+  /** Hands the connection over for good. */
+  detach(): Socket {
+    return this.#socket.removeAllListeners('data');
+  }
+
   close(): void {
     this.#socket.destroy();
   }

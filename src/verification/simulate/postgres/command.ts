@@ -26,10 +26,10 @@ const timeoutSetting =
   /\bSET\s+(?:(LOCAL)\s+|SESSION\s+)?((?:statement|lock|idle_in\w+)_timeout)\s*(?:=|TO)\s*('[^']*'|\w+)/gi;
 const sleep = /\bpg_sleep\(([\d.]+)\)/gi;
 const control = /(^|; ?)(begin|start|commit|end|rollback|abort|savepoint|release|set transaction)\b/;
-const read = /\b(?<!(?:extract ?\(\w+|distinct) )(?:from|join) (?:only )?([\w.]+)/g;
+const read = /\b(?<!(?:extract ?\(\w+|distinct) )(?:from|join) (?:only )?(?!lateral\b)([\w.]+)(?![\w.(])/g;
 const write =
   /\b(?:(?:insert|merge) into|delete from|truncate(?: table)?|(?<!\b(?:for|do|key|on) )update) ([\w.]+)/g;
-const catalog = /^(pg_|information_schema\.|lateral$)/;
+const catalog = /^(pg_|information_schema\.)/;
 
 /** Matches the keywords and pure functions that may precede a parenthesis in a cacheable read. */
 const pure = /\b(select|from|join|on|where|and|or|not|in|exists|as|min|max|count|sum|coalesce|cast) ?\(/g;
@@ -78,5 +78,6 @@ function readCommand(sql: string): SqlCommand {
 
 function tablesIn(outline: string, pattern: RegExp): string[] {
   const names = [...outline.matchAll(pattern)].map(([, name = '']) => name.replace(/^public\./, ''));
-  return [...new Set(names)].filter((name) => !catalog.test(name));
+  const isAboutCatalog = names.some((name) => catalog.test(name));
+  return isAboutCatalog ? [] : [...new Set(names)];
 }

@@ -38,6 +38,7 @@ export class RealDatabases {
   readonly parameters = new Map<string, string>();
   readonly #url: string;
   #prefix = '';
+  #hasSnapshot = false;
   readonly #places = new Map<string, Place>();
   readonly #created: string[] = [];
   readonly #backends: Backend[] = [];
@@ -90,6 +91,7 @@ export class RealDatabases {
    * Remembers the rows and sequences as they are now. Creating the tables for each seed would take longer.
    */
   async snapshot(): Promise<void> {
+    this.#hasSnapshot = true;
     for (const place of this.#places.values()) {
       const { admin } = place;
       const all = (await admin.query<Table>(tables)).rows;
@@ -114,6 +116,7 @@ export class RealDatabases {
 
   /** Brings back the snapshot, with the rows in the same physical order each time. */
   async restore(): Promise<void> {
+    if (!this.#hasSnapshot) return;
     const restore = async (place: Place): Promise<void> => {
       const used = (await place.admin.query<Table>(tables)).rows.filter((table) => table.is_used);
       const truncate =

@@ -1,8 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Endpoint } from '../../virtual-node/index.ts';
-import { infrastructure } from '../traffic.ts';
 import type { World } from '../world.ts';
-import { postgresAddress } from './address.ts';
 import { RealDatabases } from './databases.ts';
 import { PollCache } from './polls.ts';
 import { Session } from './session.ts';
@@ -24,22 +22,15 @@ export class Lockstep {
     this.isPrivate = isPrivate;
   }
 
-  static async open(url: string, isPrivate = false): Promise<Lockstep> {
+  static async open(url: string, isPrivate: boolean): Promise<Lockstep> {
     const lockstep = new Lockstep(url, isPrivate);
     await lockstep.databases.open();
     return lockstep;
   }
 
-  /** Restores the databases, and listens in `world`. */
-  async serve(world: World): Promise<void> {
+  async restore(): Promise<void> {
     await this.databases.restore();
     for (const polls of this.#polls.values()) polls.forget();
-
-    const process = world.universe.spawn({ name: infrastructure.postgres, env: {} });
-    world.universe.network.listen(postgresAddress, {
-      process,
-      accept: (endpoint) => this.accept(world, endpoint),
-    });
   }
 
   /** Serves a connection. With `database`, the client gets that one whichever it names. */

@@ -1,0 +1,139 @@
+import { execFile, spawn } from 'node:child_process';
+import { chownSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { type Account, chooseAccount } from './account.ts';
+import { findProgram } from './programs.ts';
+
+/** A throwaway server that listens only on a Unix socket in a folder of its own. */
+export interface PrivateServer {
+  /** A URL for PostgreSQL, and the socket's path for Redis. */
+  readonly address: string;
+  stop(): Promise<void>;
+}
+
+/** Stops the server and removes its folder when standard input closes, so also if its owner is killed. */
+const supervisor = `signal=$1; shift; exec 3<&0
+  "$@" & server=$!
+  (read -r _ <&3; kill -"$signal" $server) >/dev/null 2>&1 &
+  wait $server; rm -rf "$0"`;
+
+const postgresSettings = [
+  'listen_addresses=',
+  'fsync=off',
+  'full_page_writes=off',
+  'autovacuum=off',
+  'jit=off',
+  'shared_buffers=32MB',
+  'max_connections=500',
+  'timezone=UTC',
+  'log_min_messages=log',
+];
+
+/** A socket's path has at most 103 bytes. */
+const makeFolder = (name: string): string =>
+  mkdtempSync(join(tmpdir().length < 60 ? tmpdir() : '/tmp', `holdfast-${name}-`));
+
+const environment = (): NodeJS.ProcessEnv => ({ PATH: process.env.PATH, LC_ALL: 'C' });
+
+/** Resolves to undefined if PostgreSQL is not installed. */
+export async function startPrivatePostgres(): Promise<PrivateServer | undefined> {
+  const initdb = findProgram('initdb', process.env.PATH ?? '');
+  if (initdb === undefined) return undefined;
+
+  const folder = makeFolder('postgres');
+  try {
+    const account = chooseAccount([initdb, dirname(folder)]);
+    if (account.owner !== undefined) chownSync(folder, account.owner.uid, account.owner.gid);
+
+    const locale = process.platform === 'darwin' ? 'en_US.UTF-8' : 'C.UTF-8';
+    const flags = [
+      '-D',
+      'data',
+      '-U',
+      'postgres',
+      '-A',
+      'trust',
+      '-E',
+      'UTF8',
+      '--no-sync',
+      '--locale',
+      locale,
+    ];
+    const [program = '', ...args] = [...account.prefix, initdb, ...flags];
+    await promisify(execFile)(program, args, { ...account.owner, cwd: folder, env: environment() });
+
+    const settings = postgresSettings.flatMap((setting) => ['-c', setting]);
+    const command = [
+      join(dirname(realpathSync(initdb)), 'postgres'),
+      '-D',
+      'data',
+      '-k',
+      folder,
+      ...settings,
+    ];
+    const stop = await supervise(folder, 'QUIT', command, account);
+    return {
+      address: `postgres://postgres@${encodeURIComponent(folder)}:5432/postgres?sslmode=disable`,
+      stop,
+    };
+  } catch (cause) {
+    rmSync(folder, { recursive: true, force: true });
+    const text = `A private PostgreSQL server cannot be started: ${describeError(cause)}`;
+    throw new HoldfastError('failed_precondition', `${text}\nName a server with --postgres.`, { cause });
+  }
+}
+
+/** Resolves to undefined if Redis is not installed. */
+export async function startPrivateRedis(): Promise<PrivateServer | undefined> {
+  const path = process.env.PATH ?? '';
+  const server = findProgram('redis-server', path) ?? findProgram('valkey-server', path);
+  if (server === undefined) return undefined;
+
+  const folder = makeFolder('redis');
+  const address = join(folder, 'socket');
+  // A hash that stays a list keeps the order of its fields.
+  const flags = [
+    '--port',
+    '0',
+    '--unixsocket',
+    address,
+    '--save',
+    '',
+    '--hash-max-ziplist-value',
+    '1000000',
+  ];
+  return { address, stop: await supervise(folder, 'KILL', [server, ...flags], { prefix: [] }) };
+}
+
+/** Resolves, when the server is ready, to the function that stops it. */
+function supervise(
+  folder: string,
+  signal: string,
+  command: readonly string[],
+  { owner, prefix }: Account,
+): Promise<() => Promise<void>> {
+  const args = ['-c', supervisor, folder, signal, ...prefix, ...command];
+  const child = spawn('/bin/sh', args, { ...owner, cwd: folder, env: environment(), detached: true });
+  const ended = new Promise((resolve) => child.on('close', resolve));
+  const stop = async (): Promise<void> => {
+    child.stdin.destroy();
+    await ended;
+  };
+
+  return new Promise((resolve, reject) => {
+    let output = '';
+    const onOutput = (bytes: Buffer): void => {
+      output = output.slice(-1_000) + bytes;
+      if (/ready to accept connections/i.test(output)) resolve(stop);
+    };
+    child.stdout.on('data', onOutput);
+    child.stderr.on('data', onOutput);
+    child.on('error', reject);
+    void ended.then(() =>
+      reject(new HoldfastError('failed_precondition', `${command[0]} ended: ${output}`)),
+    );
+  });
+}

@@ -1,0 +1,159 @@
+import { readFileSync, statSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join, resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { parseEnv } from 'node:util';
+import { didYouMean, HoldfastError } from '../../foundation/std/index.ts';
+import { nodeCommandsOf, type Program, type SchemaSource } from '../../verification/simulate/index.ts';
+import { type Environment, Modules } from '../../verification/virtual-node/index.ts';
+
+/** A Node program that knows nothing of Holdfast. Paths are relative to `cwd`. */
+export interface ProgramOptions {
+  /** The file that `node` would be given. A `command` service of the config has it already. */
+  readonly main?: string | URL | undefined;
+  readonly args?: readonly string[] | undefined;
+  /** The working folder, whose `.env` is read; the current one by default. */
+  readonly cwd?: string | URL | undefined;
+  readonly env?: Readonly<Environment> | undefined;
+  /** A shell command that creates the tables. It can reach only the simulation's database. */
+  readonly migrate?: string | undefined;
+  /** An SQL file that creates the tables. */
+  readonly schema?: string | URL | undefined;
+  /** The name of another program, whose database this one shares. */
+  readonly database?: string | undefined;
+  /** An OpenAPI document to generate calls from. */
+  readonly openapi?: string | URL | undefined;
+  /** A HAR file to take calls from. */
+  readonly requests?: string | URL | undefined;
+}
+
+/** How Node is started. */
+export interface NodeStart extends ProgramOptions {
+  readonly preloads?: readonly (readonly ['require' | 'import', string])[];
+}
+
+export const simulatedRedisUrl = 'redis://localhost:6379';
+
+const optionNames = ['main', 'args', 'cwd', 'env', 'migrate', 'schema', 'database', 'openapi', 'requests'];
+const reservedNames = ['registry', 'gateway'];
+const takesValue = /^(-r|--require|--import|--env-file(-if-exists)?)$/;
+
+function refuse(text: string): never {
+  throw new HoldfastError('invalid_argument', text);
+}
+
+const pathOf = (given: string | URL): string => (given instanceof URL ? fileURLToPath(given) : given);
+
+export const pathIn = ({ cwd = '.' }: ProgramOptions, path: string | URL): string =>
+  resolve(pathOf(cwd), pathOf(path));
+
+export function checkPrograms(programs: Readonly<Record<string, ProgramOptions>>): void {
+  for (const [name, options] of Object.entries(programs)) {
+    if (
+      !/^[a-z][\w-]*$/i.test(name) ||
+      reservedNames.includes(name) ||
+      typeof (options ?? 0) !== 'object'
+    ) {
+      refuse(`programs cannot have "${name}" as given. Write: programs: { app: { main: './server.js' } }`);
+    }
+    const unknown = Object.keys(options).find((key) => !optionNames.includes(key));
+    if (unknown !== undefined)
+      refuse(`A program has no option ${unknown}.${didYouMean(unknown, optionNames)}`);
+  }
+}
+
+function readEnvFile(file: string): Environment {
+  const isFile = statSync(file, { throwIfNoEntry: false })?.isFile();
+  return isFile ? parseEnv(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')) : {};
+}
+
+/** Returns undefined unless the shell command does nothing but start Node with a file. */
+export function nodeStartOf(command: string, cwd: string): NodeStart | undefined {
+  const [only, ...more] = nodeCommandsOf(command, cwd) ?? [];
+  if (only === undefined || more.length > 0) return undefined;
+
+  const words = [...only.args];
+  const preloads: ['require' | 'import', string][] = [];
+  const fromFiles: Environment = {};
+  while (words[0]?.startsWith('-')) {
+    const [flag = '', inline] = (words.shift() as string).split('=');
+    if (/^(-e|-p|--eval|--print|--run)$/.test(flag)) return undefined;
+    if (!takesValue.test(flag)) continue;
+
+    const value = inline ?? words.shift() ?? '';
+    if (flag.startsWith('--env-file')) Object.assign(fromFiles, readEnvFile(resolve(cwd, value)));
+    else preloads.push([flag === '--import' ? 'import' : 'require', value]);
+  }
+
+  const [main, ...args] = words;
+  return main === undefined ? undefined : { main, args, cwd, preloads, env: { ...fromFiles, ...only.env } };
+}
+
+function mainFileOf(name: string, start: NodeStart): string {
+  if (start.main === undefined) refuse(`The program ${name} needs \`main\`, the file that starts it.`);
+  const path = pathIn(start, start.main);
+  try {
+    return createRequire(path).resolve(path);
+  } catch {
+    return refuse(`There is no file ${path}. Build the program, and name the file that node is given.`);
+  }
+}
+
+/** The addresses in it may be real ones: no connection is made to them. */
+function environmentFor(name: string, start: NodeStart, given: Environment): Environment {
+  const inherited = Object.entries({ ...readEnvFile(pathIn(start, '.env')), ...process.env });
+  const env = {
+    PORT: '3000',
+    PGUSER: 'postgres',
+    // A value that refers to others is left for the program's own reader of the file.
+    ...Object.fromEntries(
+      inherited.filter(([key, value]) => !key.startsWith('HOLDFAST_') && !/\$\{/.test(value ?? '')),
+    ),
+    PWD: pathIn(start, '.'),
+    DATABASE_URL: `postgres://postgres:postgres@localhost:5432/${start.database ?? name}`,
+    ...given,
+    ...start.env,
+  };
+  return Object.fromEntries(Object.entries(env).filter(([, value]) => value !== undefined));
+}
+
+export interface Placement extends Pick<Program, 'service' | 'instance' | 'port' | 'env' | 'args'> {
+  readonly servicePort: number;
+  readonly dataFolder: string;
+}
+
+export function standaloneProgram(start: NodeStart, placement: Placement): Program {
+  const { service, instance, port, servicePort, dataFolder } = placement;
+  const mainFile = mainFileOf(service, start);
+  const workingFolder = pathIn(start, '.');
+  const scratchFolder = join(dataFolder, 'files');
+
+  return {
+    service,
+    instance,
+    port,
+    args: [...(start.args ?? []), ...(placement.args ?? [])],
+    env: environmentFor(service, start, placement.env),
+    standalone: {
+      mainFile,
+      workingFolder,
+      scratchFolder,
+      servicePort,
+      database: start.database ?? service,
+    },
+    async main() {
+      const modules = new Modules();
+      for (const [how, specifier] of start.preloads ?? []) {
+        await modules.preload(how, specifier, join(workingFolder, 'package.json'));
+      }
+      await modules.load(pathToFileURL(mainFile).href, { isMain: true });
+    },
+  };
+}
+
+export function schemaOf(start: NodeStart, { service, env }: Program): SchemaSource[] {
+  const { migrate: command, schema, database = service } = start;
+  if (command === undefined && schema === undefined) return [];
+  const sqlFile = schema === undefined ? undefined : pathIn(start, schema);
+  return [{ database, command, sqlFile, env, workingFolder: pathIn(start, '.') }];
+}

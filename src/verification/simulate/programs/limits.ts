@@ -1,0 +1,19 @@
+/** Bounds of simulated programs. Times are virtual unless they say otherwise. */
+export const limits = {
+  /** How long a client may take to send the bytes that tell its protocol. */
+  firstBytesMs: 10,
+  /** A program that listens is ready when it has sent nothing for this long, or after `startMsMax`. */
+  startQuietMs: 50,
+  startMsMax: 30_000,
+  /** A program that has not listened after this long is taken for a worker. */
+  listenMsMax: 10_000,
+  /** Lines of a program's output that are shown when it fails. */
+  outputLines: 12,
+  /** Real time that a migration command may take, and the characters of its output that are kept. */
+  migrationRealMsMax: 300_000,
+  migrationOutputLength: 3_000,
+  /** How deeply the scripts of a package.json may call each other. */
+  scriptDepthMax: 8,
+  /** The size of an SQL file, an OpenAPI document or a recording. */
+  fileBytesMax: 64 * 1024 * 1024,
+} as const;

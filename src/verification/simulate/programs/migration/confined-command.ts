@@ -1,0 +1,165 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { HoldfastError } from '../../../../foundation/std/index.ts';
+import type { Environment } from '../../../virtual-node/index.ts';
+import { limits } from '../limits.ts';
+import { nodeCommandsOf } from '../node-command.ts';
+import { redirectConnections, refuseNativeCode, relayAndRun, scriptOf } from './guests.ts';
+
+export interface Confinement {
+  readonly workingFolder: string;
+  readonly env: Environment;
+  readonly scratchFolder: string;
+  /** The only server that the command can reach. */
+  readonly socketPath: string;
+}
+
+interface Launch {
+  readonly argv: readonly string[];
+  readonly env?: Environment;
+}
+
+const refusedExitCode = 86;
+const databaseUrl = 'postgres://postgres:postgres@127.0.0.1:5432/app';
+
+/** With a namespace for process ids, nothing that the command starts outlives it. */
+const unshare = [
+  'unshare',
+  ...(process.getuid?.() === 0 ? [] : ['--map-root-user']),
+  ...['--net', '--mount', '--pid', '--kill-child'],
+];
+
+/** Takes Node, a script and socket files. A network namespace does not hide those, so they are covered. */
+const enterNamespace = `node=$0 script=$1; shift
+  PATH=$PATH:/usr/sbin:/sbin ip link set lo up || exit
+  mount -t proc proc /proc 2>/dev/null
+  for each; do [ ! -S "$each" ] || mount --bind /dev/null "$each" || [ ! -S "$each" ] || exit; done
+  exec "$node" "$script"`;
+
+/**
+ * Runs a shell command that can reach nothing but `socketPath`: in a network namespace, or else, if it only
+ * starts Node, with its connections intercepted. Rejects with `failed_precondition` if neither is possible.
+ */
+export async function runConfined(command: string, confinement: Confinement): Promise<void> {
+  const env = environmentOf(confinement);
+  const launches = inNamespace(command, confinement, env) ?? intercepted(command, confinement);
+
+  for (const launch of launches) {
+    const { code, output } = await run(launch.argv, confinement.workingFolder, { ...env, ...launch.env });
+    if (code === refusedExitCode) refuse(command, output.split('\n').at(-1) ?? '');
+    if (code === 0) continue;
+
+    const how = code === null ? 'was stopped before it ended' : `ended with code ${code}`;
+    const text = `The migration command \`${command}\` ${how}. It can reach only the simulation's database.`;
+    throw new HoldfastError('failed_precondition', `${text}\n${output}`);
+  }
+}
+
+function refuse(command: string, why: string): never {
+  const text =
+    `The migration command \`${command}\` cannot be kept from your real databases here, where there are ` +
+    `no network namespaces. ${why} Give an SQL file with --schema instead, such as one from pg_dump.`;
+  throw new HoldfastError('failed_precondition', text);
+}
+
+function environmentOf({ env, workingFolder }: Confinement): Environment {
+  const redirected = Object.entries(env)
+    .filter(([name]) => !name.startsWith('PG'))
+    .map(([name, value]) => [name, /^postgres(ql)?:\/\//.test(value ?? '') ? databaseUrl : value]);
+  return {
+    ...Object.fromEntries(redirected),
+    PATH: [join(workingFolder, 'node_modules', '.bin'), env.PATH].join(delimiter),
+    PGHOST: '127.0.0.1',
+    PGUSER: 'postgres',
+    NODE_OPTIONS: undefined,
+    // Otherwise these tools wait for the network.
+    npm_config_offline: 'true',
+    npm_config_update_notifier: 'false',
+    CHECKPOINT_DISABLE: '1',
+  };
+}
+
+function save({ scratchFolder }: Confinement, name: string, script: string): string {
+  writeFileSync(join(scratchFolder, name), script);
+  return join(scratchFolder, name);
+}
+
+const preloading = (confinement: Confinement, script: string): string =>
+  `--require ${JSON.stringify(save(confinement, 'preload.cjs', script))}`;
+
+function inNamespace(command: string, confinement: Confinement, env: Environment): Launch[] | undefined {
+  if (process.platform !== 'linux') return undefined;
+  const { socketPath } = confinement;
+  const sockets = socketFiles().filter((path) => path !== socketPath);
+  const argvFor = (script: string): string[] => [
+    ...unshare,
+    'sh',
+    '-c',
+    enterNamespace,
+    process.execPath,
+    script,
+    ...sockets,
+  ];
+
+  const [program = '', ...probe] = argvFor('--version');
+  if (spawnSync(program, probe, { env }).status !== 0) return undefined;
+
+  const nodeOptions = preloading(confinement, scriptOf(redirectConnections, socketPath, true));
+  return [
+    {
+      argv: argvFor(
+        save(confinement, 'relay.cjs', scriptOf(relayAndRun, socketPath, command, nodeOptions)),
+      ),
+    },
+  ];
+}
+
+/** The kernel lists those of this namespace. A container may have been given others. */
+function socketFiles(): string[] {
+  const listed = readFileSync('/proc/net/unix', 'utf8').match(/(?<= )\/.*/g) ?? [];
+  const usual = globSync(['/{tmp,run/postgresql,cloudsql/*}/.s.PGSQL.*', '/run/{*,*/*}.sock']);
+  return [...new Set([...listed, ...usual])];
+}
+
+function intercepted(command: string, confinement: Confinement): Launch[] {
+  const commands = nodeCommandsOf(command, confinement.workingFolder);
+  // `node --run` starts a shell without running any JavaScript first.
+  if (commands === undefined || commands.some(({ args }) => args.some((arg) => /^--run\b/.test(arg)))) {
+    refuse(command, 'It starts something other than Node.');
+  }
+
+  const script =
+    scriptOf(redirectConnections, confinement.socketPath, false) +
+    scriptOf(refuseNativeCode, refusedExitCode);
+  const nodeOptions = preloading(confinement, script);
+  return commands.map(({ env, args }) => ({
+    argv: ['node', ...args],
+    env: { ...env, NODE_OPTIONS: `${nodeOptions} ${env.NODE_OPTIONS ?? ''}` },
+  }));
+}
+
+async function run(
+  [program = '', ...args]: readonly string[],
+  cwd: string,
+  env: Environment,
+): Promise<{ code: number | null; output: string }> {
+  const timeout = limits.migrationRealMsMax;
+  const child = spawn(program, args, {
+    cwd,
+    env,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    timeout,
+    killSignal: 'SIGKILL',
+  });
+
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on('data', (bytes) => {
+      output = (output + bytes).slice(-limits.migrationOutputLength);
+    });
+  }
+  const [code] = await once(child, 'close');
+  return { code, output: output.trim() };
+}

@@ -1,0 +1,79 @@
+import { once } from 'node:events';
+import { createServer, type Socket } from 'node:net';
+import { describeError, HoldfastError } from '../../../../foundation/std/index.ts';
+import { confineSql } from '../../postgres/confinement.ts';
+import type { Lockstep } from '../../postgres/lockstep.ts';
+import { greeting, readOpening, type Startup, sessionSql } from '../../postgres/startup.ts';
+import { virtualSql, withRealSql } from '../../postgres/virtual-sql.ts';
+import { fatalError, MessageReader, mapText } from '../../postgres/wire.ts';
+
+const insufficientPrivilege = '42501';
+
+/** A real server for a migration command. Every client gets the same database, whichever it names. */
+export class MigrationProxy {
+  readonly #postgres: Lockstep;
+  readonly #database: string;
+  readonly #server = createServer((client) => void this.#serve(client));
+  readonly #sockets: Socket[] = [];
+  #sessionCount = 0;
+  #refusal: HoldfastError | undefined;
+
+  constructor(postgres: Lockstep, database: string) {
+    this.#postgres = postgres;
+    this.#database = database;
+  }
+
+  async listen(socketPath: string): Promise<void> {
+    // Creates the database, before several clients ask for it at once.
+    await this.#postgres.databases.release(await this.#postgres.databases.acquire(this.#database));
+    await once(this.#server.listen(socketPath), 'listening');
+  }
+
+  /** Rejects if a statement was refused, even if the command ignored that. */
+  async close(): Promise<void> {
+    for (const socket of this.#sockets) socket.destroy();
+    await new Promise((resolve) => this.#server.close(resolve));
+    if (this.#refusal !== undefined) throw this.#refusal;
+  }
+
+  async #serve(client: Socket): Promise<void> {
+    this.#sockets.push(client.on('error', () => {}));
+    const reader = new MessageReader();
+    const rewrite = (sql: string): string => virtualSql(confineSql(sql, this.#postgres.isPrivate));
+    let server: Socket | undefined;
+
+    try {
+      for await (const bytes of client.iterator({ destroyOnReturn: false })) {
+        if (server !== undefined) {
+          server.write(Buffer.concat(reader.read(bytes).map((each) => mapText(each, rewrite))));
+          continue;
+        }
+        const opening = readOpening(bytes);
+        if (opening?.type === 'startup') server = await this.#connect(client, opening);
+        else if (opening?.type === 'tls' || opening?.type === 'gss') client.write('N');
+        else break;
+      }
+    } catch (error) {
+      if (error instanceof HoldfastError) this.#refusal ??= error;
+      client.write(fatalError(insufficientPrivilege, describeError(error)));
+    }
+    client.end();
+    server?.end();
+  }
+
+  async #connect(client: Socket, { settings }: Startup): Promise<Socket> {
+    const { databases } = this.#postgres;
+    // Each session must draw other UUIDs.
+    const seed = 1 / ++this.#sessionCount;
+    const backend = await databases.acquire(this.#database);
+    await backend.command(sessionSql([['lock_timeout', '0'], ...settings], seed));
+
+    const reader = new MessageReader();
+    const server = backend.detach();
+    this.#sockets.push(server);
+    server.on('data', (bytes: Buffer) => client.write(Buffer.concat(reader.read(bytes).map(withRealSql))));
+    server.on('close', () => client.end());
+    client.write(greeting(databases.parameters));
+    return server;
+  }
+}

@@ -1,0 +1,71 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { mapSql } from '../../../../storage/database/engines/index.ts';
+import type { Environment } from '../../../virtual-node/index.ts';
+import { confineSql } from '../../postgres/confinement.ts';
+import type { Lockstep } from '../../postgres/lockstep.ts';
+import { sessionSql } from '../../postgres/startup.ts';
+import { virtualSql } from '../../postgres/virtual-sql.ts';
+import { errorField, message, query } from '../../postgres/wire.ts';
+import { readInputFile, refuseFile } from '../input-file.ts';
+import { runConfined } from './confined-command.ts';
+import { MigrationProxy } from './proxy.ts';
+
+/** Where the tables of a program come from. The file is applied before the command runs. */
+export interface SchemaSource {
+  readonly database: string;
+  readonly sqlFile: string | undefined;
+  readonly command: string | undefined;
+  readonly workingFolder: string;
+  readonly env: Environment;
+}
+
+/** pg_dump writes these for psql, and for roles and settings that this server may not have. */
+const psqlCommand = /^\\(restrict|unrestrict|connect|c) .*/gm;
+const notForThisServer = /^(ALTER .* OWNER TO|GRANT|REVOKE|ALTER DEFAULT PRIVILEGES|SET \w+_timeout) .*;$/gm;
+const copyBlock = /^(COPY .* FROM stdin;)\r?\n([\s\S]*?)^\\\.\r?$/gm;
+const copyData = 'd';
+const copyDone = 'c';
+
+export async function createSchema(postgres: Lockstep, source: SchemaSource): Promise<void> {
+  const { database, sqlFile, command, workingFolder, env } = source;
+  if (sqlFile !== undefined) await applyFile(postgres, database, sqlFile);
+  if (command === undefined) return;
+
+  const folder = mkdtempSync(join(tmpdir().length < 60 ? tmpdir() : '/tmp', 'holdfast-migration-'));
+  const socketPath = join(process.platform === 'win32' ? '\\\\?\\pipe' : '', folder, 'socket');
+  const proxy = new MigrationProxy(postgres, database);
+  try {
+    await proxy.listen(socketPath);
+    await runConfined(command, { workingFolder, env, scratchFolder: folder, socketPath });
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+    await proxy.close();
+  }
+}
+
+/** Runs one statement at a time, as psql does, because some cannot be part of a transaction. */
+async function applyFile(postgres: Lockstep, database: string, file: string): Promise<void> {
+  const rows: string[] = [];
+  const text = readInputFile(file)
+    .replace(copyBlock, (_, statement, data) => {
+      rows.push(data);
+      return statement;
+    })
+    .replace(psqlCommand, '')
+    .replace(notForThisServer, '');
+  const statements = mapSql(text, (code) => code.replaceAll(';', '\0')).split('\0');
+
+  const backend = await postgres.databases.acquire(database);
+  await backend.command(sessionSql([['lock_timeout', '0']], 0));
+  for (const sql of statements) {
+    const data = /\bFROM stdin$/i.test(sql) ? [message(copyData, rows.shift()), message(copyDone)] : [];
+    const response = await backend.send([query(virtualSql(confineSql(sql, postgres.isPrivate))), ...data]);
+
+    const problem = errorField(response, 'text');
+    const start = sql.replaceAll(/^--.*/gm, '').trim().split('\n', 1);
+    if (problem !== undefined) refuseFile(file, `cannot be applied: ${problem}, in: ${start}`);
+  }
+  await postgres.databases.release(backend);
+}

@@ -1,0 +1,106 @@
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { LeftSimulation } from '../../virtual-node/index.ts';
+import type { Lockstep } from '../postgres/lockstep.ts';
+import type { Plan, StartedServer } from '../programs.ts';
+import { SimulatedRedis } from '../redis/server.ts';
+import { RedisStore } from '../redis/store.ts';
+import type { ReceivedMail } from '../smtp/mail.ts';
+import { SmtpSession } from '../smtp/session.ts';
+import type { World } from '../world.ts';
+import { interceptConnections } from './switchboard.ts';
+
+const getPostgres =
+  'install PostgreSQL (`sudo apt-get install postgresql` or `brew install postgresql`), ' +
+  'or name a server with --postgres';
+const getRedis = 'install Redis 7 or newer (`sudo apt-get install redis-server` or `brew install redis`)';
+
+/** What the servers hold in one run. */
+export interface Served {
+  readonly mails: readonly ReceivedMail[];
+  readonly redis: RedisStore;
+  /** The database of each program, by its name. */
+  readonly databases: ReadonlyMap<string, string>;
+}
+
+/** PostgreSQL, Redis and SMTP, for all runs of one simulation. Redis starts when it is first used. */
+export class Servers {
+  readonly #plan: Plan;
+  #privatePostgres: StartedServer | undefined;
+  #privateRedis: StartedServer | undefined;
+  #postgres: Lockstep | undefined;
+  #redis: SimulatedRedis | undefined;
+
+  constructor(plan: Plan) {
+    this.#plan = plan;
+  }
+
+  /** Creates the programs' databases. Call `close` even if it fails. */
+  async open(postgresUrl: string | undefined): Promise<void> {
+    const { programs, schemas, startServer } = this.#plan;
+    const needsPrivate = postgresUrl === undefined && programs.some(({ standalone }) => standalone);
+    if (needsPrivate) this.#privatePostgres = await startServer('postgres');
+
+    const url = postgresUrl ?? this.#privatePostgres?.address;
+    if (url === undefined) {
+      if (schemas.length === 0) return;
+      throw new HoldfastError('failed_precondition', `The program needs a database: ${getPostgres}.`);
+    }
+
+    const { Lockstep } = await import('../postgres/lockstep.ts');
+    const { createSchema } = await import('./migration/schema.ts');
+    this.#postgres = await Lockstep.open(url, needsPrivate);
+    for (const schema of schemas) await createSchema(this.#postgres, schema);
+  }
+
+  /** Resets the servers, and lets the processes of `world` reach them. */
+  async serve(world: World): Promise<Served> {
+    const { programs } = this.#plan;
+    const postgres = this.#postgres;
+    const redis = new SimulatedRedis(world, () => this.#redisSocket());
+    const mails: ReceivedMail[] = [];
+    this.#redis = redis;
+    await postgres?.restore();
+
+    interceptConnections(world, {
+      postgres(endpoint, refuse) {
+        const { standalone } =
+          programs.find(({ instance }) => instance === endpoint.peer.process.name) ?? {};
+        if (postgres !== undefined) postgres.accept(world, endpoint, standalone?.database);
+        else refuse(standalone ? getPostgres : 'name a server with --postgres');
+      },
+      redis: (endpoint) => redis.accept(endpoint),
+      smtp: (endpoint) => new SmtpSession(world, endpoint, mails).start(),
+    });
+
+    const databases = new Map<string, string>();
+    for (const { service, standalone } of programs) {
+      if (postgres !== undefined && standalone !== undefined) databases.set(service, standalone.database);
+    }
+    return { mails, redis: new RedisStore(redis), databases };
+  }
+
+  /** Takes the connections back at the end of a run. */
+  async release(): Promise<void> {
+    await Promise.all([this.#postgres?.release(), this.#redis?.close()]);
+    this.#redis = undefined;
+  }
+
+  /** Every later run begins with the tables as they are now. */
+  async snapshot(): Promise<void> {
+    await this.#postgres?.snapshot();
+  }
+
+  async close(): Promise<void> {
+    try {
+      await this.#postgres?.close();
+    } finally {
+      await Promise.all([this.#privatePostgres?.stop(), this.#privateRedis?.stop()]);
+    }
+  }
+
+  async #redisSocket(): Promise<string> {
+    this.#privateRedis ??= await this.#plan.startServer('redis');
+    if (this.#privateRedis !== undefined) return this.#privateRedis.address;
+    throw new LeftSimulation('used Redis, and redis-server is not in PATH', getRedis);
+  }
+}

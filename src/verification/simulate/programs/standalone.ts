@@ -1,0 +1,176 @@
+import { join } from 'node:path';
+import { inspect, stripVTControlCharacters } from 'node:util';
+import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { instanceAt } from '../../../network/calls/index.ts';
+import { createRegistryClient } from '../../../network/registry/client/index.ts';
+import { newIncarnation } from '../../../network/registry/incarnation/index.ts';
+import type { Address, VirtualProcess } from '../../virtual-node/index.ts';
+import type { Directory } from '../directory.ts';
+import { applicationSite } from '../points.ts';
+import type { Program } from '../programs.ts';
+import type { World } from '../world.ts';
+import { limits } from './limits.ts';
+
+/** Describes a program that knows nothing of Holdfast. */
+export interface Standalone {
+  readonly mainFile: string;
+  readonly workingFolder: string;
+  readonly scratchFolder: string;
+  /** The simulation's database that it gets, whichever it names. */
+  readonly database: string;
+  /** The port that leads to each instance in turn. */
+  readonly servicePort: number;
+}
+
+/** Starts the instances of one program behind one address. Resolves when all are ready. */
+export async function startStandalone(
+  world: World,
+  programs: readonly Program[],
+  directory: Directory,
+): Promise<void> {
+  const { universe } = world;
+  universe.siteOnStack = () => (world.needsSites ? applicationSite() : undefined);
+  const instances = programs.map((program) => new StandaloneInstance(world, program, directory));
+
+  let turn = 0;
+  universe.network.alias({ host: 'localhost', port: programs[0]?.standalone?.servicePort ?? 0 }, () => {
+    const ready = instances.flatMap(({ address }) => address ?? []);
+    return ready[turn++ % ready.length];
+  });
+
+  // One at a time, as in a rolling start, because each may create its tables.
+  for (const instance of instances) await instance.start();
+}
+
+/** Runs one instance, and starts it again whenever it ends. */
+class StandaloneInstance {
+  readonly #world: World;
+  readonly #program: Program;
+  readonly #directory: Directory;
+  #ports: number[] = [];
+  #lastLines: string[] = [];
+  #isReady = false;
+  #hasBeenReady = false;
+
+  constructor(world: World, program: Program, directory: Directory) {
+    this.#world = world;
+    this.#program = program;
+    this.#directory = directory;
+    world.universe.network.alias({ host: 'localhost', port: program.port }, () => this.address);
+  }
+
+  /** Where it serves requests now. Many programs ignore `PORT`. */
+  get address(): Address | undefined {
+    const port = this.#ports.find((each) => String(each) === this.#program.env.PORT) ?? this.#ports[0];
+    return this.#isReady && port !== undefined ? { host: this.#program.instance, port } : undefined;
+  }
+
+  /** Resolves when it is ready. */
+  async start(): Promise<void> {
+    const world = this.#world;
+    const { instance: name, service, env, args, main } = this.#program;
+    const { mainFile, workingFolder, scratchFolder } = this.#program.standalone as Standalone;
+    this.#ports = [];
+    this.#lastLines = [];
+
+    const onListen = (port: number): void => void this.#ports.push(port);
+    const process: VirtualProcess = world.universe.spawn({
+      name,
+      env: { ...env },
+      args,
+      machine: { mainFile, workingFolder, scratchFolder: join(scratchFolder, service), onListen },
+      onOutput: (text) => process.isAlive && this.#log(text),
+      onExit: (code) => this.#ended(process, `exited with code ${code}`),
+      onUncaught: (error) => {
+        this.#log(inspect(error).split('\n', limits.outputLines).join('\n'));
+        process.crash();
+        this.#ended(process, 'died of an uncaught error', error);
+      },
+    });
+    world.fallible.add(process);
+    process.onCrash.add(() => this.#restartLater());
+    process.after(0, () => void main(this.#directory).catch((error) => process.uncaught(error, process)));
+
+    await this.#untilReady(process);
+    this.#isReady = true;
+    this.#hasBeenReady = true;
+    world.restarting.delete(name);
+    await new Promise<void>((listed) => process.run(() => this.#announce(process, listed)));
+  }
+
+  /** A program may listen before its database is ready. */
+  async #untilReady(process: VirtualProcess): Promise<void> {
+    const startMs = this.#world.nowMs;
+    for (let elapsedMs = 0; elapsedMs < limits.startMsMax; elapsedMs = this.#world.nowMs - startMs) {
+      await new Promise((resolve) => process.after(limits.startQuietMs, () => resolve(undefined)));
+      const isQuiet = this.#world.nowMs - process.lastSentMs >= limits.startQuietMs;
+      const isWorker = elapsedMs >= limits.listenMsMax;
+      if (isQuiet && (this.#ports.length > 0 || isWorker)) return;
+    }
+  }
+
+  /** Lets Holdfast's services and gateway find the instance. */
+  #announce(process: VirtualProcess, onListed: () => void): void {
+    const { service, instance: id, port, env } = this.#program;
+    const host = nodeHost({ faultsAllowed: false });
+    const identity = { id, incarnation: newIncarnation(host), metadata: { external: 'true' } };
+
+    if (!env.HOLDFAST_REGISTRY?.startsWith('http')) {
+      this.#directory.list(process, service, {
+        ...instanceAt(service, `http://127.0.0.1:${port}`),
+        ...identity,
+      });
+      onListed();
+      return;
+    }
+    const registry = createRegistryClient({
+      host,
+      registries: env.HOLDFAST_REGISTRY.split(','),
+      key: env.CLUSTER_KEY,
+      observe: ({ type }) => type === 'registered' && onListed(),
+    });
+    registry.announce({ ...identity, host: '127.0.0.1', port, weight: 1, state: 'ready' }, service);
+  }
+
+  #log(output: string): void {
+    const detail = stripVTControlCharacters(output).trim();
+    if (detail === '') return;
+    const lines = detail.split('\n');
+    this.#lastLines = [...this.#lastLines, ...lines.slice(0, limits.outputLines / 2)].slice(
+      -limits.outputLines,
+    );
+
+    // Most programs log each route and each statement.
+    if (/error|exception|fail|fatal|warn|"level":[456]0/i.test(detail)) {
+      this.#world.tell({ type: 'note', from: this.#program.instance, text: lines[0] ?? '', detail });
+    }
+  }
+
+  /** To end after losing a connection, and be restarted, is a sound way to recover. */
+  #ended(process: VirtualProcess, how: string, cause?: unknown): void {
+    const { name } = process;
+    this.#world.tell({ type: 'note', from: name, text: how });
+    const wasDisturbed = this.#world.faults.length > 0 || process.hasLostConnection;
+    if (this.#hasBeenReady && wasDisturbed) return;
+
+    const what = this.#hasBeenReady ? `${name} ${how}.` : `${name} cannot start: it ${how}.`;
+    const output = this.#lastLines.map((line) => `\n  ${line}`).join('');
+    const text = output === '' ? what : `${what} Its last output was:${output}`;
+    this.#world.scheduler.fail(new HoldfastError('failed_precondition', text, { cause }));
+  }
+
+  #restartLater(): void {
+    const world = this.#world;
+    const { instance } = this.#program;
+    this.#isReady = false;
+    world.restarting.add(instance);
+
+    const delayMs = world.faults.findLast(({ kind }) => kind === 'crash')?.durationMs ?? 0;
+    world.busy(delayMs);
+    world.scheduler.after(delayMs + 50, () => {
+      world.tell({ type: 'note', from: instance, text: 'restarts' });
+      void this.start();
+    });
+  }
+}

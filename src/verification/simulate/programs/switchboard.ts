@@ -1,0 +1,84 @@
+import {
+  type Address,
+  type Endpoint,
+  LeftSimulation,
+  type Listener,
+  type VirtualProcess,
+} from '../../virtual-node/index.ts';
+import { readOpening } from '../postgres/startup.ts';
+import { startsRedis } from '../redis/wire.ts';
+import { infrastructure } from '../traffic.ts';
+import type { World } from '../world.ts';
+import { limits } from './limits.ts';
+
+type Protocol = 'postgres' | 'redis' | 'smtp';
+
+/** Serves a connection. `refuse` ends the run with the line that opened it, and says what to do instead. */
+export type Accept = (endpoint: Endpoint, refuse: (instead: string) => void) => void;
+
+const usualPorts: Readonly<Record<number, Protocol>> = {
+  25: 'smtp',
+  465: 'smtp',
+  587: 'smtp',
+  1025: 'smtp',
+  2525: 'smtp',
+  5432: 'postgres',
+  6379: 'redis',
+};
+
+/**
+ * Leads connections to the simulation's own servers, whichever host they name. On an unusual port the
+ * client's first bytes tell the protocol.
+ */
+export function interceptConnections(world: World, servers: Readonly<Record<Protocol, Accept>>): void {
+  const process = world.universe.spawn({ name: infrastructure['data servers'], env: {} });
+
+  world.universe.network.intercept = (
+    client: VirtualProcess,
+    { host, port }: Address,
+  ): Listener | undefined => {
+    if (port === 80 || port === 443) return undefined;
+
+    const place = LeftSimulation.callerPlace();
+    const what = port === 0 ? `connected to the Unix socket ${host}` : `connected to ${host}:${port}`;
+    const refuse = (instead: string): void =>
+      world.scheduler.fail(new LeftSimulation(what, instead, place));
+    const serve = (endpoint: Endpoint, protocol: Protocol | undefined): void => {
+      if (protocol !== undefined) servers[protocol](endpoint, refuse);
+      else if (client.isAlive) refuse(unknownAdvice);
+    };
+
+    const protocol = usualPorts[port];
+    if (protocol !== undefined) return { process, accept: (endpoint) => serve(endpoint, protocol) };
+    return { process, accept: (endpoint) => detect(endpoint, (detected) => serve(endpoint, detected)) };
+  };
+}
+
+const unknownAdvice =
+  'give that origin a stand-in in `externals`, or turn that feature off: ' +
+  'only HTTP, PostgreSQL, Redis and SMTP are simulated';
+
+function detect(endpoint: Endpoint, done: (protocol: Protocol | undefined) => void): void {
+  let hasSpoken = false;
+  const data = (bytes: Buffer): boolean => {
+    hasSpoken = true;
+    const protocol = readOpening(bytes) ? 'postgres' : startsRedis(bytes) ? 'redis' : undefined;
+    if (protocol !== undefined) endpoint.unshift(bytes);
+    done(protocol);
+    return true;
+  };
+  endpoint.attach({ data, end() {}, reset() {} });
+  endpoint.resume();
+
+  // In SMTP the server speaks first, but so it does in MySQL's protocol and in others.
+  const client = endpoint.peer.process;
+  const isMailPort = (): boolean =>
+    Object.entries(client.env).some(
+      ([name, value]) => /SMTP|MAIL/i.test(name) && value?.includes(`${endpoint.port}`),
+    );
+  const onSilence = (): void => {
+    if (!hasSpoken) done(isMailPort() ? 'smtp' : undefined);
+  };
+  // The second wait lets the bytes of a client that was stalled arrive.
+  client.after(limits.firstBytesMs, () => client.after(limits.firstBytesMs, onSilence));
+}

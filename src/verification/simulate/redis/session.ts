@@ -1,0 +1,174 @@
+import type { Endpoint } from '../../virtual-node/index.ts';
+import type { World } from '../world.ts';
+import { blockingMs, describeCommand, firstKeyOf, interpret, keyGroupOf } from './commands.ts';
+import type { RedisConnection } from './connection.ts';
+import type { SimulatedRedis } from './server.ts';
+import { atVirtualTime } from './virtual-time.ts';
+import { type Command, FrameReader } from './wire.ts';
+
+const listOfOne = '*1\r\n';
+const nothing = /^([*$]-1|_)\r\n$/;
+
+/** One simulated connection. A blocking command is tried inside MULTI, where it cannot block, and parked. */
+export class RedisSession {
+  readonly #redis: SimulatedRedis;
+  readonly #world: World;
+  readonly #endpoint: Endpoint;
+  /** The first one is running. */
+  readonly #commands: string[][] = [];
+  #connection: RedisConnection | undefined;
+  /** The commands since MULTI. */
+  #queued: Command[] | undefined;
+  #parkedUntilMs: number | undefined;
+  #hasSubscribed = false;
+  #isClosed = false;
+
+  constructor(redis: SimulatedRedis, world: World, endpoint: Endpoint) {
+    this.#redis = redis;
+    this.#world = world;
+    this.#endpoint = endpoint;
+
+    const reader = new FrameReader();
+    const data = (bytes: Buffer): boolean => {
+      for (const { value } of reader.read(bytes)) {
+        const [name = '', ...args] = [value].flat().map(String);
+        this.#commands.push([name.toUpperCase(), ...args]);
+        if (this.#commands.length === 1) this.#next();
+      }
+      return true;
+    };
+    const close = (): void => world.scheduler.after(0, () => this.close());
+    endpoint.attach({ data, end: close, reset: close });
+    endpoint.resume();
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#endpoint.close();
+    this.#redis.sessions.delete(this);
+    await this.#connection?.close();
+  }
+
+  /** Tries the parked command again, if it is still parked then. */
+  retry(atMs = this.#world.nowMs): void {
+    if (this.#parkedUntilMs === undefined) return;
+    const [command] = this.#commands;
+    this.#world.scheduler.at(atMs, () => {
+      const isParked = this.#commands[0] === command && this.#parkedUntilMs !== undefined;
+      return isParked ? this.#attempt() : undefined;
+    });
+  }
+
+  async deliverMessages(): Promise<void> {
+    if (!this.#hasSubscribed || this.#queued !== undefined) return;
+    this.#write((await this.#connection?.drain()) ?? '');
+  }
+
+  #write(text: string): void {
+    this.#endpoint.write(Buffer.from(text, 'latin1'));
+  }
+
+  #next(): void {
+    if (this.#commands.length > 0) this.#world.scheduler.after(0, () => this.#attempt());
+  }
+
+  async #attempt(): Promise<void> {
+    const [command] = this.#commands;
+    if (this.#isClosed || command === undefined) return;
+    this.#connection ??= await this.#redis.connect();
+
+    await this.#redis.expireDue();
+    const reply = await this.#run(this.#connection, command);
+    if (reply === undefined) return;
+    this.#parkedUntilMs = undefined;
+
+    const executed = this.#track(command).filter((each) => firstKeyOf(each) !== undefined);
+    const mayHaveEffects = executed.length > 0 || command[0]?.startsWith('FLUSH') === true;
+    const hasChanged = mayHaveEffects && (await this.#redis.propagate());
+    const held = this.#reach(executed, reply, hasChanged);
+
+    const respond = (): void => {
+      this.#write(reply);
+      if (command[0] === 'QUIT') this.#endpoint.end();
+      this.#commands.shift();
+      this.#next();
+    };
+    if (held === undefined) respond();
+    else void held.then(respond);
+  }
+
+  /** Resolves to undefined if the command is parked. */
+  async #run(connection: RedisConnection, given: string[]): Promise<string | undefined> {
+    const interpreted = interpret(given, this.#redis.scripts);
+    if (typeof interpreted === 'string') return interpreted;
+    const command = atVirtualTime(interpreted, this.#redis.wallMs);
+    const isQueued = this.#queued !== undefined || command[0] === 'MULTI';
+
+    const timeoutMs = isQueued ? undefined : blockingMs(command);
+    if (timeoutMs !== undefined) return this.#runBlocking(connection, given, timeoutMs);
+
+    this.#hasSubscribed ||= /SUBSCRIBE$/.test(command[0] ?? '');
+    if (this.#hasSubscribed && !isQueued) return connection.drain(command);
+    return (await connection.send(command)).text;
+  }
+
+  async #runBlocking(
+    connection: RedisConnection,
+    command: string[],
+    timeoutMs: number,
+  ): Promise<string | undefined> {
+    if (command[0] === 'XREAD') await pinLastIds(connection, command);
+    const { text } = await connection.send(['MULTI'], command, ['EXEC']);
+    const reply = text.startsWith(listOfOne) ? text.slice(listOfOne.length) : text;
+    if (!nothing.test(reply)) return reply;
+
+    if (this.#parkedUntilMs === undefined) {
+      this.#parkedUntilMs = this.#world.nowMs + timeoutMs;
+      if (Number.isFinite(timeoutMs)) this.retry(this.#parkedUntilMs);
+    }
+    return this.#world.nowMs >= this.#parkedUntilMs ? reply : undefined;
+  }
+
+  /** Returns the commands that have just been carried out. */
+  #track(command: Command): Command[] {
+    const [name] = command;
+    const queued = this.#queued;
+    if (name === 'MULTI') this.#queued ??= [];
+    else if (name === 'EXEC' || name === 'DISCARD' || name === 'RESET') this.#queued = undefined;
+    else queued?.push(command);
+
+    if (queued === undefined) return [command];
+    return name === 'EXEC' ? queued : [];
+  }
+
+  #reach(executed: readonly Command[], reply: string, hasChanged: boolean): Promise<void> | undefined {
+    const [first] = executed;
+    if (first === undefined) return undefined;
+    this.#world.trace(reply);
+
+    const { peer } = this.#endpoint;
+    const { site } = peer;
+    peer.site = undefined;
+
+    // An idle worker does these all the time.
+    const isPoll = !hasChanged && (first[0]?.startsWith('EVAL') || blockingMs(first) !== undefined);
+    const isStalledCheck = firstKeyOf(first)?.endsWith(':stalled');
+    if (isPoll || isStalledCheck) return undefined;
+
+    const tables = [...new Set(executed.map((each) => `redis:${keyGroupOf(firstKeyOf(each) ?? '')}`))];
+    const detail = executed.map(describeCommand).join('\n');
+    const kind = hasChanged ? 'commit' : 'read';
+    return this.#world.reach(peer.process, { kind, phase: 'after', tables, detail, site });
+  }
+}
+
+/** `$` means the last entry when the command arrived, not when it is tried again. */
+async function pinLastIds(connection: RedisConnection, command: string[]): Promise<void> {
+  const keysStart = command.findIndex((each) => /^streams$/i.test(each)) + 1;
+  const count = (command.length - keysStart) / 2;
+  for (let index = keysStart; index < keysStart + count; index++) {
+    if (command[index + count] !== '$') continue;
+    const { value } = await connection.send(['XREVRANGE', command[index] ?? '', '+', '-', 'COUNT', '1']);
+    command[index + count] = String(value?.[0]?.[0] ?? '0-0');
+  }
+}

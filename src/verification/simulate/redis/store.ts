@@ -1,0 +1,112 @@
+import type { BackgroundWork, Row, TableStore, Tables } from '../tables/store.ts';
+import { keyGroupOf } from './commands.ts';
+import type { SimulatedRedis } from './server.ts';
+import { forEachKey } from './virtual-time.ts';
+import type { Value } from './wire.ts';
+
+const collect = (body: string): string => `local found = {} ${forEachKey(body)} return found`;
+
+/** A key that expires is a cache, a lock or a session, and may rightly differ between two runs. */
+const lastingKeys = collect(`
+  local type = redis.call('TYPE', key).ok
+  local read = ({ string = {'GET'}, hash = {'HGETALL'}, set = {'SMEMBERS'}, list = {'LRANGE', 0, -1},
+    zset = {'ZRANGE', 0, -1, 'WITHSCORES'} })[type]
+  if read and redis.call('PTTL', key) < 0 then
+    table.insert(found, { key, type, redis.call(read[1], key, unpack(read, 2)) })
+  end`);
+
+const dumps = collect(
+  `table.insert(found, { db, key, redis.call('PEXPIRETIME', key), redis.call('DUMP', key) })`,
+);
+
+/** BullMQ scores a delayed job with its time in ms times 4,096. A repeating job is never finished. */
+const busyQueues = collect(`
+  local queue = string.match(key, '^(.*):stalled%-check$') or string.match(key, '^(.*):active$')
+  if queue and redis.call('EXISTS', queue .. ':id') == 1 then
+    local isBusy = redis.call('EXISTS', queue .. ':active', queue .. ':wait', queue .. ':prioritized') > 0
+    for _, id in ipairs(redis.call('ZRANGEBYSCORE', queue .. ':delayed', 0, ARGV[1])) do
+      isBusy = isBusy or not string.match(id, '^repeat:')
+    end
+    if isBusy then table.insert(found, queue) end
+  end`);
+const delayScale = 4_096;
+const soonMs = 30_000;
+
+/** Shows the explorer the keys as tables, and BullMQ's queues as background work. */
+export class RedisStore implements TableStore, BackgroundWork {
+  readonly #redis: SimulatedRedis;
+
+  constructor(redis: SimulatedRedis) {
+    this.#redis = redis;
+  }
+
+  async snapshot(): Promise<Tables> {
+    const keys = await this.#collect<[string, string, Value]>(lastingKeys);
+    const isQueue = (key: string, value: Value): boolean =>
+      key.endsWith(':meta') && /bullmq|maxLenEvents/.test(String(value));
+    const queues = keys
+      .filter(([key, , value]) => isQueue(key, value))
+      .map(([key]) => key.replace(/meta$/, ''));
+    const own = keys.filter(([key]) => !['bull:', ...queues].some((prefix) => key.startsWith(prefix)));
+
+    const groups = Map.groupBy(own, ([key]) => `redis.${keyGroupOf(key)}`);
+    return Object.fromEntries(
+      [...groups].map(([name, group]) => [name, group.flatMap((each) => rowsOf(...each))]),
+    );
+  }
+
+  async checkpoint(): Promise<() => Promise<boolean>> {
+    const redis = this.#redis;
+    const keys = await this.#collect<[string, string, string, string]>(dumps);
+    const takenMs = redis.wallMs;
+
+    return async () => {
+      // Each key gets back the time that it had left.
+      const commands = keys.flatMap(([db, key, deadline, dump]) => {
+        const deadlineMs = Number(deadline) < 0 ? 0 : Number(deadline) + redis.wallMs - takenMs;
+        return [
+          ['SELECT', db],
+          ['RESTORE', key, String(deadlineMs), dump, 'ABSTTL'],
+        ];
+      });
+      await redis.inspect((admin) => admin.send(['FLUSHALL'], ...commands).then(() => redis.propagate()));
+      return true;
+    };
+  }
+
+  async unfinished(): Promise<string[]> {
+    const queues = await this.#collect<string>(
+      busyQueues,
+      String((this.#redis.wallMs + soonMs) * delayScale),
+    );
+    return [...new Set(queues)].map((queue) => `A job of the queue ${queue} has not finished.`);
+  }
+
+  /** A job that is due much later is not explored. */
+  async timers(): Promise<string[]> {
+    return [];
+  }
+
+  async fire(): Promise<void> {}
+
+  async #collect<T>(script: string, ...args: string[]): Promise<T[]> {
+    return ((await this.#redis.inspect((admin) => admin.ask('EVAL', script, '0', ...args))) ?? []) as T[];
+  }
+}
+
+function rowsOf(key: string, type: string, content: Value): Row[] {
+  const items = [content].flat().map(decode);
+  if (type !== 'hash' && type !== 'zset') return items.map((value) => ({ key, value }));
+  return items.flatMap((field, index) =>
+    index % 2 === 0 ? [{ key, field, value: items[index + 1] }] : [],
+  );
+}
+
+function decode(value: Value): unknown {
+  const text = Buffer.from(String(value), 'latin1').toString();
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}
