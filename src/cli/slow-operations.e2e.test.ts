@@ -7,7 +7,7 @@ const imports = `
 
 const contracts = `${imports}
   const terms = { input: z.object({ waitMs: z.int() }), output: z.string() };
-  export const Slow = defineApi('slow', { put: { http: 'PUT /slow', ...terms } });
+  export const Slow = defineApi('slow', { put: { http: 'PUT /slow', idempotent: true, ...terms } });
   export const Lone = defineApi('lone', { put: { http: 'PUT /lone', ...terms } });
   export const Front = defineApi('front', { put: { http: 'POST /front', ...terms } });`;
 

@@ -15,7 +15,7 @@ it.each([
   ['guides/streams', ''],
   ['guides/streams', 'Files'],
   ['guides/cache', 'Invalidation'],
-  ['guides/calling', ''],
+  ['guides/calling', 'A service without a contract'],
   ['guides/journal', ''],
   ['guides/link', ''],
   ['guides/simulation', 'A scenario'],
