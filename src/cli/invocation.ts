@@ -36,6 +36,10 @@ export interface Invocation extends Workspace {
     readonly seeds?: string | undefined;
     readonly workers?: string | undefined;
     readonly generated?: boolean | undefined;
+    readonly explore?: boolean | undefined;
+    readonly replay?: string | undefined;
+    readonly budget?: string | undefined;
+    readonly junit?: string | undefined;
     /** True if `--postgres` is given without a URL. */
     readonly postgres?: string | true | undefined;
     readonly yes?: boolean | undefined;

@@ -1,39 +1,68 @@
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join, resolve } from 'node:path';
-import { didYouMean } from '../../foundation/std/index.ts';
+import { dirname, join, resolve } from 'node:path';
+import { describeError, didYouMean } from '../../foundation/std/index.ts';
 import type { ResolvedSystem } from '../../operations/topology/index.ts';
-import { listOf, type SimulateSummary, simulateLimits, Tally } from '../../verification/simulate/index.ts';
-import { exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import {
+  failuresOf,
+  junitOf,
+  type SuiteResult,
+  simulateLimits,
+  Tally,
+} from '../../verification/simulate/index.ts';
+import { exitCodes, failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import { showResult } from '../simulate/output.ts';
 import type { Task } from '../simulate/wire.ts';
-import { playSeeds, type SeedRange } from '../simulate/workers.ts';
+import { type Schedule, WorkerPool } from '../simulate/workers.ts';
 import { Progress } from '../terminal/progress.ts';
-import { plainTable } from '../terminal/table.ts';
 import { interruptible } from '../up/driver/signals.ts';
 import { type Project, requireProject } from './project.ts';
 
 /** `holdfast simulate [scenario]`, which needs only the config. */
 export const run: RunCommand = async (invocation) => {
   const project = await requireProject(invocation);
-  const range = rangeOf(invocation);
+  const schedule = scheduleOf(invocation);
+  const tasks = tasksOf(invocation, project);
+
   return interruptible(invocation.environment, async (interrupted) => {
-    for (const task of tasksOf(invocation, project)) {
-      if (!(await simulate(invocation, task, range, interrupted))) return exitCodes.failed;
+    const results: SuiteResult[] = [];
+    for (const task of tasks) {
+      const share = { ...schedule, budgetMs: schedule.budgetMs / tasks.length };
+      const result = await simulate(invocation, task, share, interrupted);
+      results.push(result);
+      showResult(invocation, result);
+      writeJunit(invocation, results);
+
+      const hasFailed = result.failure !== undefined || failuresOf(result.summary.exploration).length > 0;
       if (interrupted.aborted) return exitCodes.interrupted;
+      if (hasFailed) return exitCodes.failed;
     }
     return exitCodes.fine;
   });
 };
 
-function rangeOf({ options }: Invocation): SeedRange {
-  const read = (name: 'seed' | 'seeds' | 'workers', min: number, fallback: number): number => {
+function scheduleOf({ options }: Invocation): Schedule {
+  const read = (name: 'seed' | 'seeds' | 'workers' | 'budget', min: number, fallback: number): number => {
     const text = options[name];
     if (text === undefined) return fallback;
     if (/^\d{1,9}$/.test(text) && Number(text) >= min) return Number(text);
     throw new UsageError(`--${name} must be a whole number from ${min}, not "${text}".`);
   };
-  const count = read('seeds', 1, options.seed === undefined ? simulateLimits.seeds : 1);
-  return { first: read('seed', 0, 1), count, workers: read('workers', 1, availableParallelism()) };
+
+  const { explore, replay } = options;
+  if (replay?.includes(':') === false)
+    throw new UsageError(
+      `--replay needs the id of a finding, such as crash:orders.place, not "${replay}".`,
+    );
+  const onlyExplores = replay !== undefined || (options.seeds === '0' && explore !== false);
+  return {
+    first: read('seed', 0, 1),
+    count: onlyExplores ? 0 : read('seeds', 1, options.seed === undefined ? simulateLimits.seeds : 1),
+    workers: read('workers', 1, availableParallelism()),
+    budgetMs: 1_000 * read('budget', 1, 1e9),
+    explore: onlyExplores || explore,
+    replay,
+  };
 }
 
 function tasksOf({ args: [given], options, folder, environment }: Invocation, project: Project): Task[] {
@@ -83,43 +112,35 @@ function tasksOf({ args: [given], options, folder, environment }: Invocation, pr
   throw new UsageError(`There is no system and no file ${given}.${didYouMean(given, names)}`);
 }
 
-/** Resolves to whether no seed failed. */
 async function simulate(
-  invocation: Invocation,
+  { args, options, out, err }: Invocation,
   task: Task,
-  range: SeedRange,
+  schedule: Schedule,
   stopped: AbortSignal,
-): Promise<boolean> {
-  const { options, out, err } = invocation;
-  const [tally, progress, startMs] = [new Tally(), new Progress(err), performance.now()];
-  const what = task.isGenerated
-    ? 'calls generated from the contracts'
-    : task.file
-      ? invocation.args[0]
-      : `the scenario of ${task.system}`;
-  if (!options.json) out.line(`Simulating ${what} on ${task.postgres ? 'PostgreSQL' : 'SQLite'}.`);
-  const failure = await playSeeds(task, range, stopped, (result) => {
-    tally.add(result);
-    if (range.count >= 10)
-      progress.show(tally.seeds / range.count, `${tally.seeds} of ${range.count} seeds`);
-  });
+): Promise<SuiteResult> {
+  const scenario = task.file ? String(args[0]) : `the scenario of ${task.system}`;
+  const name = task.isGenerated ? 'calls generated from the contracts' : scenario;
+  if (!options.json) out.line(`Simulating ${name} on ${task.postgres ? 'PostgreSQL' : 'SQLite'}.`);
+
+  const tally = new Tally();
+  const progress = new Progress(err);
+  const startMs = performance.now();
+  const { count } = schedule;
+  const onProgress = (): void => {
+    if (count >= 10) progress.show(tally.seeds / count, `${tally.seeds} of ${count} seeds`);
+  };
+  const problem = await new WorkerPool({ task, schedule, tally, stopped, onProgress }).run();
   progress.end();
-  if (failure !== undefined) err.exact(failure);
-  else if (options.json) out.exact(JSON.stringify(tally.summary()));
-  else if (tally.seeds > 0) show(invocation, tally.summary(), performance.now() - startMs);
-  return failure === undefined;
+  return { name, summary: tally.summary(), failure: problem, elapsedMs: performance.now() - startMs };
 }
 
-function show({ out }: Invocation, summary: SimulateSummary, elapsedMs: number): void {
-  const { seeds, virtualMs, outcomes, faults, warnings, traceHash } = summary;
-  const rows = Object.keys(outcomes)
-    .sort()
-    .map((operation) => [operation, listOf(outcomes[operation] ?? {})]);
-  if (rows.length > 0) out.lines(plainTable(out, 'operation,outcomes', rows));
-  out.line(`Faults: ${listOf(faults) || 'none'}.`);
-  for (const warning of warnings) out.line(`Warning: ${warning}`);
-  const count = (number: number): string => Math.round(number).toLocaleString('en');
-  const passed = out.bold(`${count(seeds)} ${seeds === 1 ? 'seed' : 'seeds'} passed`);
-  const time = `${count(virtualMs / 1_000)} s of virtual time in ${(elapsedMs / 1_000).toFixed(1)} s`;
-  out.line(`${passed}: ${time}, trace ${traceHash}.`);
+function writeJunit({ options, folder }: Invocation, results: readonly SuiteResult[]): void {
+  if (options.junit === undefined) return;
+  const file = resolve(folder, options.junit);
+  try {
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, junitOf(results));
+  } catch (error) {
+    throw failure(`The JUnit report cannot be written to ${options.junit}: ${describeError(error)}`);
+  }
 }

@@ -55,7 +55,7 @@ export async function startScenario(
     { ...context, routed: routedServices(topology) },
     outcomes,
   );
-  const simulated: Simulated = {
+  const unprepared: Simulated = {
     ...calls,
     address: context.addressOf,
     database: (name) =>
@@ -66,6 +66,7 @@ export async function startScenario(
     mails: unsupported('mails'),
     skip: unsupported('skip'),
   };
+  const simulated = { ...unprepared, given: await scenario.setup?.(unprepared) };
   const results: unknown[] = [];
   const thrown: string[] = [];
   let isStopped = false;

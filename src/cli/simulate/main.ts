@@ -4,23 +4,53 @@ import { once } from 'node:events';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { loadScenario, scenarioAt, withSimulation } from '../../operations/scenario/index.ts';
 import { loadTopology } from '../../operations/topology/index.ts';
-import { ServerUnusable, SimulationFailure } from '../../verification/simulate/index.ts';
-import type { Report, Task } from './wire.ts';
+import {
+  type Replayed,
+  ServerUnusable,
+  type Simulation,
+  SimulationFailure,
+} from '../../verification/simulate/index.ts';
+import { type Order, type Report, stopMessage, type Task } from './wire.ts';
 
 // A signal to the process group reaches the workers too. The command then gives them no further seed,
 // and they remove their databases.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
 
 /** Resolves to null if the command is gone. */
-function exchange<T>(report: Report): Promise<T | null> {
+function exchange(report: Report): Promise<Order> {
   return new Promise((resolve) => {
     const settle = (message: unknown = null): void => {
       process.off('message', settle).off('disconnect', settle);
-      resolve(message as T | null);
+      resolve(message === stopMessage ? null : (message as Order));
     };
     process.on('message', settle).on('disconnect', settle);
     process.send?.(report, undefined, {}, (error) => error && settle());
   });
+}
+
+async function obey(simulation: Simulation): Promise<void> {
+  let isStopped = false;
+  process.on('message', (message) => {
+    isStopped ||= message === stopMessage;
+  });
+
+  for (let order = await exchange({ type: 'ready' }); order !== null; ) {
+    if (typeof order === 'number') {
+      order = await exchange({ type: 'passed', result: await simulation.seed(order) });
+      continue;
+    }
+    const { endMs } = order;
+    const isOutOfTime = (): boolean => isStopped || !process.connected || Date.now() > endMs;
+    order = await exchange({
+      type: 'explored',
+      exploration: await simulation.explore({ ...order, isOutOfTime }),
+    });
+  }
+}
+
+function replay({ seed, finding, exploresByDefault }: Replayed): string {
+  const flag = finding === undefined ? exploresByDefault && '--no-explore' : `--replay ${finding}`;
+  return `Replay it with: ${task.command} --seed ${seed} ${flag || ''}`.trimEnd();
 }
 
 const [task] = (await once(process, 'message')) as [Task];
@@ -39,16 +69,7 @@ try {
     ...scenario.env,
     ...(task.bug !== undefined && { HOLDFAST_BREAK: task.bug, HOLDFAST_FAULTS: 'on' }),
   };
-  const replay = (seed: number): string => `Replay it with: ${task.command} --seed ${seed}`;
-  await withSimulation(
-    { ...scenario, env, config, systems, postgres, reportFolder },
-    replay,
-    async (play) => {
-      for (let seed = await exchange<number>({ type: 'ready' }); seed !== null; ) {
-        seed = await exchange<number>({ type: 'passed', result: await play(seed) });
-      }
-    },
-  );
+  await withSimulation({ ...scenario, env, config, systems, postgres, reportFolder }, replay, obey);
 } catch (error) {
   const isExplained = error instanceof SimulationFailure || error instanceof HoldfastError;
   const text = isExplained ? error.message : ((error as Error).stack ?? describeError(error));

@@ -1,4 +1,4 @@
-import type { SeedResult } from '../../verification/simulate/index.ts';
+import type { Exploration, SeedResult } from '../../verification/simulate/index.ts';
 
 /** What a worker simulates. It is the worker's first message. */
 export interface Task {
@@ -17,8 +17,23 @@ export interface Task {
   readonly command: string;
 }
 
-/** The parent responds to every report except a failure with the next seed, or null if none is left. */
+/** Asks a worker to explore the scenario, if the scenario or the options call for that. */
+export interface ExploreOrder {
+  readonly seed: number;
+  readonly explore: boolean | undefined;
+  readonly replay: string | undefined;
+  /** When to stop, by `Date.now()`. */
+  readonly endMs: number;
+}
+
+/** The parent's response to a report: to explore, to play a seed, or null to end. */
+export type Order = ExploreOrder | number | null;
+
+/** Sent at any time, it ends an exploration early. */
+export const stopMessage = 'stop';
+
 export type Report =
   | { readonly type: 'ready' }
+  | { readonly type: 'explored'; readonly exploration: Exploration | undefined }
   | { readonly type: 'passed'; readonly result: SeedResult }
   | { readonly type: 'failed'; readonly text: string; readonly isServerFull: boolean };

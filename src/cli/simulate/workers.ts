@@ -1,62 +1,124 @@
 import { fork } from 'node:child_process';
 import { dirname } from 'node:path';
-import type { SeedResult } from '../../verification/simulate/index.ts';
+import { failuresOf, simulateLimits, type Tally } from '../../verification/simulate/index.ts';
 import { limits } from '../limits.ts';
-import type { Report, Task } from './wire.ts';
+import { type ExploreOrder, type Order, type Report, stopMessage, type Task } from './wire.ts';
 
-export interface SeedRange {
+export interface Schedule extends Pick<ExploreOrder, 'explore' | 'replay'> {
+  /** The first seed, which exploration uses too. */
   readonly first: number;
   readonly count: number;
   readonly workers: number;
+  readonly budgetMs: number;
 }
 
-/** Plays the seeds in worker processes. Resolves to the text of the first failure, if there is one. */
-export async function playSeeds(
-  task: Task,
-  { first, count, workers }: SeedRange,
-  stopped: AbortSignal,
-  onPassed: (result: SeedResult) => void,
-): Promise<string | undefined> {
-  let next = first;
-  /** The seeds of workers for which PostgreSQL had no connection left. */
-  const returned: number[] = [];
-  let failure: string | undefined;
-  const hasMore = (): boolean =>
-    (next < first + count || returned.length > 0) && failure === undefined && !stopped.aborted;
-  /** Resolves to false if PostgreSQL had no connection for it. */
-  const runWorker = (isAlone: boolean): Promise<boolean> =>
-    new Promise((resolve) => {
-      const worker = fork(new URL('./main.ts', import.meta.url), { cwd: dirname(task.configFile) });
-      // After a second Ctrl-C, a worker may be in an endless loop of the user's code.
-      const kill = (): void => void worker.kill('SIGKILL');
-      process.once('exit', kill);
-      let [played, hasRoom] = [0, true];
-      let seed: number | null = null;
-      worker.on('message', (report: Report) => {
-        if (report.type === 'passed') onPassed(report.result);
-        if (report.type === 'failed') {
-          hasRoom = isAlone || !report.isServerFull;
-          if (hasRoom) failure ??= report.text;
-          else if (seed !== null) returned.push(seed);
-        }
-        // A worker is replaced periodically, because a package may leak memory on every run.
-        seed = hasRoom && hasMore() && played++ < limits.seedsPerWorker ? (returned.pop() ?? next++) : null;
-        worker.send(seed as never, () => {});
-      });
+interface PoolOptions {
+  readonly task: Task;
+  readonly schedule: Schedule;
+  /** Receives the exploration and the seeds that pass. */
+  readonly tally: Tally;
+  readonly stopped: AbortSignal;
+  onProgress(): void;
+}
+
+/** Explores in one worker process, and then plays the seeds in all of them. */
+export class WorkerPool {
+  readonly #options: PoolOptions;
+  readonly #startMs = Date.now();
+  /** The orders to give before the next seed. A worker that finds PostgreSQL full returns its order. */
+  readonly #waiting: (ExploreOrder | number)[];
+  /** Resolves when the exploration that is running has ended. */
+  #exploring: PromiseWithResolvers<void> | undefined;
+  #nextSeed: number;
+  #failure: string | undefined;
+
+  constructor(options: PoolOptions) {
+    const { first: seed, explore, replay, budgetMs } = options.schedule;
+    this.#options = options;
+    this.#nextSeed = seed;
+    this.#waiting = [
+      { seed, explore, replay, endMs: this.#startMs + simulateLimits.explorationShare * budgetMs },
+    ];
+  }
+
+  /** Resolves to the text of the first failure of a seed or a worker, if there is one. */
+  async run(): Promise<string | undefined> {
+    const { workers, count } = this.#options.schedule;
+    // Workers that find PostgreSQL full give up. If that leaves work, half as many workers take it.
+    for (let size = Math.min(workers, count || 1); this.#hasWork(); size = Math.ceil(size / 2)) {
+      const keepWorking = async (): Promise<void> => {
+        while (this.#hasWork() && (await this.#runWorker(size === 1)));
+      };
+      await Promise.all(Array.from({ length: size }, keepWorking));
+    }
+    return this.#failure;
+  }
+
+  #hasWork(): boolean {
+    const { schedule, tally, stopped } = this.#options;
+    const hasFailed = this.#failure !== undefined || failuresOf(tally.exploration).length > 0;
+    const hasTime = this.#nextSeed === schedule.first || Date.now() - this.#startMs < schedule.budgetMs;
+    const hasSeeds = this.#nextSeed < schedule.first + schedule.count && hasTime;
+    return !hasFailed && !stopped.aborted && (hasSeeds || this.#waiting.length > 0);
+  }
+
+  async #nextOrder(): Promise<Order> {
+    while (this.#exploring !== undefined) await this.#exploring.promise;
+    const order = this.#hasWork() ? (this.#waiting.pop() ?? this.#nextSeed++) : null;
+    if (isExploreOrder(order)) this.#exploring = Promise.withResolvers();
+    return order;
+  }
+
+  #finish(order: Order): void {
+    if (!isExploreOrder(order)) return;
+    this.#exploring?.resolve();
+    this.#exploring = undefined;
+  }
+
+  /** Resolves to false if PostgreSQL had no connection for the worker. */
+  #runWorker(isAlone: boolean): Promise<boolean> {
+    const { task, tally, stopped, onProgress } = this.#options;
+    const worker = fork(new URL('./main.ts', import.meta.url), { cwd: dirname(task.configFile) });
+    const send = (message: unknown): void => void worker.send(message as never, () => {});
+    const stop = (): void => send(stopMessage);
+    // After a second Ctrl-C, a worker may be in an endless loop of the user's code.
+    const kill = (): void => void worker.kill('SIGKILL');
+    process.once('exit', kill);
+    let order: Order = null;
+    let orderCount = 0;
+    let hasRoom = true;
+
+    worker.on('message', async (report: Report) => {
+      if (report.type === 'explored') tally.exploration = report.exploration;
+      if (report.type === 'passed') {
+        tally.add(report.result);
+        onProgress();
+      }
+      if (report.type === 'failed') {
+        hasRoom = isAlone || !report.isServerFull;
+        if (hasRoom) this.#failure ??= report.text;
+        else if (order !== null) this.#waiting.push(order);
+      }
+      this.#finish(order);
+
+      // A worker is replaced periodically, because a package may leak memory on every run.
+      order = hasRoom && orderCount++ < limits.seedsPerWorker ? await this.#nextOrder() : null;
+      if (isExploreOrder(order)) stopped.addEventListener('abort', stop);
+      send(order);
+    });
+
+    send(task);
+    return new Promise((resolve) => {
       worker.on('exit', (code, signal) => {
         process.off('exit', kill);
+        stopped.removeEventListener('abort', stop);
         if (code !== 0 && !stopped.aborted)
-          failure ??= `A worker of the simulation ended with ${signal ?? `code ${code}`}.`;
+          this.#failure ??= `A worker of the simulation ended with ${signal ?? `code ${code}`}.`;
+        this.#finish(order);
         resolve(hasRoom);
       });
-      worker.send(task, () => {});
     });
-  // Workers that find PostgreSQL full give up. If that leaves seeds, half as many workers take them.
-  for (let size = Math.min(workers, count); hasMore(); size = Math.ceil(size / 2)) {
-    const keepWorking = async (): Promise<void> => {
-      while (hasMore() && (await runWorker(size === 1)));
-    };
-    await Promise.all(Array.from({ length: size }, keepWorking));
   }
-  return failure;
 }
+
+const isExploreOrder = (order: Order): order is ExploreOrder => typeof order === 'object' && order !== null;

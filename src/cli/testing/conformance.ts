@@ -1,8 +1,9 @@
 import { expect } from 'vitest';
 import { type Api, openApi } from '../../application/api/index.ts';
+import { jsonSchemaOf } from '../../application/api/schemas/index.ts';
 import { Documented } from '../../application/api/testing/openapi/index.ts';
 import { must, Prng } from '../../foundation/std/index.ts';
-import { Inputs } from '../../verification/simulate/index.ts';
+import { pick, valueFor } from '../../verification/simulate/index.ts';
 
 export const seed = Number(process.env.SEED ?? 1);
 
@@ -46,19 +47,18 @@ const strangeBodies = ['', '{', '[]', 'null', '7', '{"__proto__":{}}'];
 export async function checkConformance(api: Api, subject: Subject): Promise<Record<string, number[]>> {
   const documented = new Documented(openApi([api]));
   const random = new Prng(seed);
-  const inputs = new Inputs(random);
+  const seen = new Map<string, unknown[]>();
   const statuses: Record<string, number[]> = {};
   for (let round = 0; round < rounds; round++) {
-    inputs.remember(subject.known);
+    remember(seen, subject.known);
     for (const operation of documented.operations) {
       const name = operation.operationId.slice(api.name.length + 1);
-      const valid = await inputs.of(must(api.operations[name], name).input);
-      const fields = { ...(valid?.value as Fields) };
+      const fields = inputFor(api, name, seen, random);
       const isDamaged = round % 2 === 1;
-      if (isDamaged) fields[inputs.pick([...Object.keys(fields), 'other'])] = inputs.pick(strange);
+      if (isDamaged) fields[pick(random, [...Object.keys(fields), 'other'])] = pick(random, strange);
       const { target, json } = requestOf(operation, fields);
-      const body = isDamaged && json && random.chance(0.3) ? inputs.pick(strangeBodies) : json;
-      const headers = { 'content-type': 'application/json', ...inputs.pick(subject.headers ?? [{}]) };
+      const body = isDamaged && json && random.chance(0.3) ? pick(random, strangeBodies) : json;
+      const headers = { 'content-type': 'application/json', ...pick(random, subject.headers ?? [{}]) };
       const { method } = operation;
       const response = await fetch(subject.url + target, { method, headers, body, redirect: 'manual' });
       const text = await textOf(response);
@@ -66,7 +66,7 @@ export async function checkConformance(api: Api, subject: Subject): Promise<Reco
       expect(documented.problemsOf(operation, response, text), what).toEqual([]);
       expect(response.status, what).toBeLessThan(500);
       if (response.ok && response.headers.get('content-type')?.startsWith('application/json'))
-        inputs.remember(JSON.parse(text));
+        remember(seen, JSON.parse(text));
       statuses[name] = [...new Set(statuses[name]).add(response.status)].sort();
     }
   }
@@ -96,4 +96,23 @@ async function textOf(response: Response): Promise<string> {
   if (!response.headers.get('content-type')?.startsWith('text/event-stream')) return response.text();
   await response.body?.cancel();
   return '';
+}
+
+/** Notes the fields of a value, such as the id of something that was created. */
+function remember(seen: Map<string, unknown[]>, value: unknown): void {
+  for (const [name, field] of typeof value === 'object' && value !== null ? Object.entries(value) : []) {
+    if (typeof field === 'object') remember(seen, field);
+    else seen.set(name, [...(seen.get(name) ?? []), field]);
+  }
+}
+
+function inputFor(api: Api, name: string, seen: Map<string, unknown[]>, random: Prng): Fields {
+  const { input } = must(api.operations[name], name);
+  const schema = input && jsonSchemaOf(input, 'input');
+  const known = ({ path }: { readonly path: readonly string[] }): unknown => {
+    const field = path.at(-1) ?? '';
+    const values = seen.get(field) ?? (/(Id|_id)$/.test(field) ? seen.get('id') : undefined);
+    return values && random.chance(0.5) ? pick(random, values) : undefined;
+  };
+  return { ...(schema && (valueFor(schema, { random, known }) as Fields)) };
 }

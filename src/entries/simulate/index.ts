@@ -15,9 +15,12 @@
  */
 export { type ProgramOptions, type SimulateOptions, simulate } from '../../operations/scenario/index.ts';
 export {
+  type Caller,
   defineScenario,
+  type Exploration,
   type External,
   type FaultKind,
+  type Finding,
   type ReceivedMail,
   type ReceivedRequest,
   type Scenario,

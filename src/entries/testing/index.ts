@@ -11,7 +11,14 @@
 export type { TestServices } from '../../application/api/testing/index.ts';
 export type { SimulateOptions } from '../../operations/scenario/index.ts';
 export { newSqlite } from '../../storage/database/testing/index.ts';
-export type { External, ReceivedRequest, SimulateSummary } from '../../verification/simulate/index.ts';
-export { SimulationFailure } from '../../verification/simulate/report.ts';
+export type {
+  Caller,
+  Exploration,
+  External,
+  Finding,
+  ReceivedRequest,
+  SimulateSummary,
+} from '../../verification/simulate/index.ts';
+export { SimulationFailure } from '../../verification/simulate/report/failure.ts';
 export { defineScenario, type Scenario, type Simulated } from '../../verification/simulate/scenario.ts';
 export { newPostgres, simulate, startServices } from './lazy.ts';

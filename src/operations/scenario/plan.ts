@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { Api } from '../../application/api/index.ts';
 import type { ServiceDefinition } from '../../application/service/index.ts';
 import { HoldfastError, parseEnvFile } from '../../foundation/std/index.ts';
 import {
@@ -56,7 +57,7 @@ interface PlanOptions extends SystemOptions {
   readonly without?: readonly string[] | undefined;
 }
 
-type Spec = ProcessSpec & { readonly define?: () => Promise<ServiceDefinition> };
+type Spec = ProcessSpec & { readonly define?: () => Promise<ServiceDefinition>; readonly api?: Api };
 
 const clusterKey = 'simulated-cluster-key';
 /** These would point a simulated service at real servers and files. */
@@ -123,11 +124,12 @@ export async function planOf(options: PlanOptions, dataFolder: string): Promise<
   });
 
   const firstOf = (name: string): Program => programs.find(({ service }) => service === name) as Program;
+  const apis = apisOf(topology).filter(({ name }) => !without.includes(name));
   return {
     programs,
     clusterKey,
     dataFolder,
-    apis: topology.systems.flatMap(({ apis = [] }) => apis).filter(({ name }) => !without.includes(name)),
+    apis,
     routed: routedServices({ ...topology, processes: specs }),
     schemas: [...starts].flatMap(([name, start]) => schemaOf(start, firstOf(name))),
     startServer,
@@ -191,13 +193,16 @@ function nodeStarts(
 
     const start = nodeStartOf(program.command, cwd);
     if (start === undefined && given?.main === undefined) {
-      refuse(
-        `${service} is a command other than Node, which cannot be simulated: list it in \`without\`.`,
-      );
+      refuse(`${service} is a command other than Node, which cannot be simulated: list it in \`without\`.`);
     }
     starts.set(service, { cwd, ...start, ...given, env: { ...start?.env, ...given?.env } });
   }
   return starts;
+}
+
+function apisOf({ systems, processes }: Topology): Api[] {
+  const ofDefinitions = processes.flatMap((spec: Spec) => spec.api ?? []);
+  return [...systems.flatMap((system) => system.apis ?? []), ...new Set(ofDefinitions)];
 }
 
 function envFileBeside(configFile: string): object {
@@ -234,7 +239,7 @@ async function ofServices({
     const url = typeof given === 'string' ? pathToFileURL(resolve(given)) : given;
     const isPath = url instanceof URL;
     if (isPath && !existsSync(url)) refuse(`There is no file ${given}.`);
-    const { name } = (isPath ? (await readExports(url.href)).default : given) ?? {};
+    const { name, api } = (isPath ? (await readExports(url.href)).default : given) ?? {};
     if (isPath && typeof name !== 'string')
       refuse(`${given} exports no service. Write: export default implement(...)`);
     const define = async (): Promise<ServiceDefinition> =>
@@ -248,6 +253,7 @@ async function ofServices({
       env: {},
       args: [],
       define,
+      api,
     });
   }
   const names = new Set(specs.map(({ service }) => service).filter(Boolean));

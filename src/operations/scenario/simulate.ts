@@ -3,67 +3,99 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import {
+  describeFailures,
+  failuresOf,
   faultKinds,
-  generatedScenario,
   simulateLimits as limits,
+  type Replayed,
   type Scenario,
-  type SeedResult,
   type SimulateSummary,
   Simulation,
+  SimulationFailure,
   Tally,
   virtualize,
 } from '../../verification/simulate/index.ts';
 import { planOf, type SystemOptions } from './plan.ts';
 
 export interface SimulateOptions<Result> extends Partial<Scenario<Result>>, SystemOptions {
-  /** How many seeds to run; 100 by default. */
+  /** How many random seeds to run; 100 by default. With 0, the scenario is only explored. */
   readonly seeds?: number | undefined;
   /** The first seed; 1 by default. Given without `seeds`, it is the only one. */
   readonly seed?: number | undefined;
+  /** Whether exploration precedes the seeds. By default it does unless there is an invariant. */
+  readonly explore?: boolean | undefined;
+  /** The id of a finding. Exploration stops at it and reports no other, and no seed runs. */
+  readonly replay?: string | undefined;
+  /** The real time after which no further trial or seed begins. */
+  readonly budgetMs?: number | undefined;
   /** Where the page of a failure is written; `.holdfast/simulations` by default. */
   readonly reportFolder?: string | undefined;
 }
 
 /**
- * Runs services in this process on virtual time, once for each seed, with the faults that the seed chooses.
- * Rejects with a `SimulationFailure` at the first seed that fails, and with `failed_precondition` if the code
- * leaves the simulation.
+ * Runs services in this process on virtual time. It explores them unless there is an invariant, and then
+ * plays each seed with the faults that the seed chooses. Rejects with a `SimulationFailure` if exploration
+ * finds bugs or a seed fails, and with `failed_precondition` if the code leaves the simulation.
  */
 export async function simulate<Result>(options: SimulateOptions<Result>): Promise<SimulateSummary> {
-  const { seed: first = 1, seeds = options.seed === undefined ? limits.seeds : 1 } = options;
+  const { seed: first = 1, explore, replay, budgetMs = Infinity } = options;
+  const { seeds = options.seed === undefined ? limits.seeds : 1 } = options;
   checkNumber('seed', first, 0, 2 ** 31);
-  checkNumber('seeds', seeds, 1, 2 ** 31);
+  checkNumber('seeds', seeds, (explore ?? !options.invariant) ? 0 : 1, 2 ** 31);
+  if (!(budgetMs > 0)) refuse(`budgetMs must be a positive number, not ${budgetMs}.`);
+
   const tally = new Tally();
-  const replay = (seed: number): string =>
-    `Replay it with simulate({ ...options, seeds: 1, seed: ${seed} }).`;
-  await withSimulation(options, replay, async (play) => {
-    for (let seed = first; seed < first + seeds; seed++) tally.add(await play(seed));
+  const startMs = performance.now();
+  const hasUsed = (share: number): boolean => performance.now() - startMs > share * budgetMs;
+  await withSimulation(options, describeReplay, async (simulation) => {
+    const isOutOfTime = (): boolean => hasUsed(limits.explorationShare);
+    const exploration = await simulation.explore({ seed: first, explore, replay, isOutOfTime });
+    const [failure] = failuresOf(exploration);
+    if (exploration && failure)
+      throw new SimulationFailure(
+        first,
+        describeFailures(exploration),
+        undefined,
+        [],
+        failure.page,
+        exploration,
+      );
+    tally.exploration = exploration;
+
+    for (let seed = first; seed < first + seeds && replay === undefined; seed++) {
+      tally.add(await simulation.seed(seed));
+      if (hasUsed(1)) break;
+    }
   });
+
   const summary = tally.summary();
   for (const warning of summary.warnings) process.emitWarning(warning, 'SimulationWarning');
   return summary;
 }
 
-/** Prepares the system, lets `use` play seeds, and removes the files and databases afterwards. */
+function describeReplay({ seed, finding, exploresByDefault }: Replayed): string {
+  const onlySeed = `seeds: 1, seed: ${seed}${exploresByDefault ? ', explore: false' : ''}`;
+  const fields = finding === undefined ? onlySeed : `seed: ${seed}, replay: '${finding}'`;
+  return `Replay it with simulate({ ...options, ${fields} }).`;
+}
+
+/** Prepares the system, lets `use` simulate it, and removes the files and databases afterwards. */
 export async function withSimulation<Result>(
   options: SimulateOptions<Result>,
-  replay: (seed: number) => string,
-  use: (play: (seed: number) => Promise<SeedResult>) => Promise<void>,
+  replay: (replayed: Replayed) => string,
+  use: (simulation: Simulation) => Promise<void>,
 ): Promise<void> {
   check(options);
   const { postgres, reportFolder = join('.holdfast', 'simulations') } = options;
   // Prefer a folder in memory, because the simulation's files need not be durable.
   const folder = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'holdfast-simulation-'));
   const virtualized = virtualize();
-  let simulation: Simulation<Result> | undefined;
+  let simulation: Simulation | undefined;
   try {
     const plan = await planOf(options, join(folder, 'run'));
-    const generated = options.workload ? {} : generatedScenario(plan.apis, options);
-    const scenario = { ...options, ...generated } as Scenario<Result>;
-    const opened = new Simulation(plan, scenario, { postgres, reportFolder, replay });
-    simulation = opened;
-    await opened.open();
-    await use((seed) => opened.seed(seed));
+    simulation = new Simulation(plan, options as Partial<Scenario>, { postgres, reportFolder, replay });
+    await simulation.open();
+    await use(simulation);
   } finally {
     virtualized[Symbol.dispose]();
     rmSync(folder, { recursive: true, force: true });
@@ -80,16 +112,28 @@ function checkNumber(name: string, value: number, min: number, max: number): voi
   refuse(`${name} must be a whole number from ${min} to ${max}, not ${value}.`);
 }
 
+function checkScenario({ setup, workload, invariant, ignore = [], accept = {} }: Partial<Scenario>): void {
+  for (const [name, value] of Object.entries({ setup, workload, invariant })) {
+    if (value !== undefined && typeof value !== 'function') refuse(`${name} must be a function.`);
+  }
+  if (invariant && !workload) refuse('An invariant needs a workload.');
+  if (!Array.isArray(ignore) || ignore.some((name) => typeof name !== 'string'))
+    refuse("ignore must be a list of tables, columns or hosts, such as ['activity_log'].");
+
+  for (const [id, reason] of Object.entries(accept)) {
+    const hasReason = typeof reason === 'string' && reason.trim() !== '';
+    if (!id.includes(':') || !hasReason)
+      refuse(`accept must map the ids of findings to reasons, unlike its entry ${id}.`);
+  }
+}
+
 function check<Result>(options: SimulateOptions<Result>): void {
   const { instances = limits.instances, faults = [], settleMs = 0, externals = {} } = options;
   checkNumber('instances', instances, 1, limits.instancesMax);
   checkNumber('settleMs', settleMs, 0, limits.waitMsMax / 2);
   if (options.services !== undefined && options.config !== undefined)
     refuse('Give either services or config, not both.');
-  const isGenerated = options.config !== undefined && !options.workload && !options.invariant;
-  if (!isGenerated && (typeof options.workload !== 'function' || typeof options.invariant !== 'function')) {
-    refuse('workload and invariant must be functions.');
-  }
+  checkScenario(options as Partial<Scenario>);
   if (options.users?.length === 0) refuse('users must have at least one user.');
   const unknown = faults.find((kind) => !faultKinds.includes(kind));
   if (unknown !== undefined) refuse(`There is no fault ${unknown}: choose from ${faultKinds.join(', ')}.`);

@@ -58,6 +58,11 @@ export class Databases {
     }
   }
 
+  /** The paths of the SQLite files. */
+  get files(): readonly string[] {
+    return [...this.#files.keys()];
+  }
+
   get services(): readonly string[] {
     return [...this.#direct.keys()];
   }

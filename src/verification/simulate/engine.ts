@@ -5,14 +5,26 @@ import {
   type Session,
 } from '../../storage/database/engines/index.ts';
 import type { VirtualProcess } from '../virtual-node/index.ts';
+import { applicationSite, type FaultPoint, isPlatformTable, tablesOf } from './points.ts';
 import type { World } from './world.ts';
 
+type Statement = Parameters<Session['query']>[0];
+type Result = Awaited<ReturnType<Session['query']>>;
+
 /** Heartbeats never end, so they count neither as activity nor as points for faults. */
-const readOrHeartbeat = /^\s*select|holdfast_\w*_(members|readers)/i;
+const heartbeat = /holdfast_\w*_(members|readers)/i;
+const write = /^\s*(?!select|with|\s)|^\s*with\b.*\b(insert into|delete from|update \S+ set)\b/is;
+
+interface EngineUser {
+  readonly world: World;
+  readonly process: VirtualProcess;
+  readonly isShared: boolean;
+}
 
 /**
- * One process's use of a database, with faults around its commits. A `shared` engine is SQLite: it outlives
- * the process, and its statements would otherwise take no time, so that no two processes could interleave.
+ * One process's use of a database, with fault points at its reads and commits. A `shared` engine is SQLite:
+ * it outlives the process, and its statements would otherwise take no time, so that no two processes could
+ * interleave.
  */
 export function withFaults(
   engine: Engine,
@@ -20,18 +32,27 @@ export function withFaults(
   process: VirtualProcess,
   isShared: boolean,
 ): Engine {
+  const user = { world, process, isShared };
   const slowly = async <T>(work: () => Promise<T>): Promise<T> => {
     if (!isShared) return work();
     await process.sleep(world.latencyMs(process));
-    return work().finally(() => whileRunning(world, process));
+    return work().finally(() => whileRunning(user));
   };
+
   return {
     system: engine.system,
     schema: engine.schema,
-    read: (statement, stalenessMsMax) => slowly(() => engine.read(statement, stalenessMsMax)),
+    async read(statement, stalenessMsMax) {
+      const result = await slowly(() => engine.read(statement, stalenessMsMax));
+      const point = pointAfterRead(world, statement, result);
+      if (point !== undefined) await reach(user, point);
+      return result;
+    },
     run: (statement, kind) => slowly(() => engine.run(statement, kind)),
-    begin: (options) =>
-      slowly(async () => sessionOf(await engine.begin(options), world, process, isShared)),
+    begin(options) {
+      const isMigration = options.kind !== undefined && options.kind !== 'exclusive';
+      return slowly(async () => new FallibleSession(await engine.begin(options), user, isMigration));
+    },
     settled: () => engine.settled(),
     isReady: () => engine.isReady(),
     servers: () => engine.servers(),
@@ -40,64 +61,119 @@ export function withFaults(
 }
 
 /** Waits while the process is paused, and forever after its crash. */
-function whileRunning(world: World, process: VirtualProcess): Promise<void> | undefined {
+function whileRunning({ world, process }: EngineUser): Promise<void> | undefined {
   return process.isAlive && world.nowMs >= process.pausedUntilMs ? undefined : process.sleep(0);
 }
 
-function sessionOf(session: Session, world: World, process: VirtualProcess, isShared: boolean): Session {
-  const writes: string[] = [];
-  const end = (how: 'commit' | 'rollback'): Promise<void> => {
-    process.onCrash.delete(rollback);
-    return session[how]();
-  };
-  const rollback = (): Promise<void> => end('rollback');
-  // PostgreSQL does this itself when the connection closes.
-  if (isShared && !process.isAlive) void rollback();
-  else if (isShared) process.onCrash.add(rollback);
-  const point = async (where: string): Promise<void> => {
-    if (writes.length > 0) world.point(process, where);
-    await whileRunning(world, process);
-  };
-  return {
-    rollback,
-    async query(statement) {
-      await whileRunning(world, process);
-      const result = await session.query(statement);
-      const hasChanged = result.rows.length > 0 || (result.numAffectedRows ?? 0n) > 0n;
-      if (hasChanged && !readOrHeartbeat.test(statement.sql)) writes.push(describe(statement));
-      return result;
-    },
-    async commit() {
-      const tables = new Set(
-        writes.map((text) => /(?:into|update|from) +"?(\w+)/i.exec(text)?.[1] ?? 'schema'),
-      );
-      const what = `a commit to ${[...tables].join(', ')}`;
-      await point(`before ${what}`);
-      const lost =
-        writes.length > 0 &&
-        world.strikes('commit', process.name, what, () => `loses its database during ${what}`);
-      const isApplied = !lost || lost.random.chance(0.5);
-      await end(isApplied ? 'commit' : 'rollback');
-      if (writes.length > 0 && isApplied) {
-        world.busy();
-        world.tell({
-          type: 'commit',
-          from: process.name,
-          text: `commits to ${[...tables].join(', ')}`,
-          detail: writes.join('\n'),
-        });
-      }
-      await point(`after ${what}`);
-      if (isShared) await process.sleep(world.latencyMs(process));
-      if (!lost) return;
-      const cause = new Error('The connection was lost.');
-      // A known rollback makes the transaction's callback run again.
-      if (isApplied || lost.random.chance(0.5)) throw new OutcomeUnknown(cause);
-      throw new DatabaseUnavailable(cause, { isTransient: true });
-    },
-  };
+async function reach(user: EngineUser, point: FaultPoint): Promise<void> {
+  await user.world.reach(user.process, point);
+  await whileRunning(user);
 }
 
-function describe({ sql, parameters }: Parameters<Session['query']>[0]): string {
+/** Returns undefined for the platform's own polling. */
+function pointAfterRead(world: World, statement: Statement, { rows }: Result): FaultPoint | undefined {
+  const tables = statement.sql.includes('holdfast_') ? [] : tablesOf(statement.sql);
+  if (tables.length === 0) return undefined;
+
+  const detail = `${describe(statement)}\n${rows.length} ${rows.length === 1 ? 'row' : 'rows'}`;
+  const site = world.needsSites ? applicationSite() : undefined;
+  return { kind: 'read', phase: 'after', tables, detail, site };
+}
+
+class FallibleSession implements Session {
+  readonly #session: Session;
+  readonly #user: EngineUser;
+  readonly #isMigration: boolean;
+  readonly #writes: Statement[] = [];
+  #lastRead: FaultPoint | undefined;
+  #site: string | undefined;
+
+  constructor(session: Session, user: EngineUser, isMigration: boolean) {
+    this.#session = session;
+    this.#user = user;
+    this.#isMigration = isMigration;
+
+    // PostgreSQL rolls back by itself when the connection closes.
+    if (!user.isShared) return;
+    if (user.process.isAlive) user.process.onCrash.add(this.rollback);
+    else void this.rollback();
+  }
+
+  readonly rollback = (): Promise<void> => this.#end('rollback');
+
+  async query(statement: Statement): Promise<Result> {
+    const { world, isShared } = this.#user;
+    await whileRunning(this.#user);
+    const result = await this.#session.query(statement);
+    if (heartbeat.test(statement.sql)) return result;
+
+    const hasRows = result.rows.length > 0 || (result.numAffectedRows ?? 0n) > 0n;
+    if (hasRows && write.test(statement.sql)) {
+      this.#writes.push(statement);
+      if (world.needsSites) this.#site ??= applicationSite();
+      return result;
+    }
+
+    const point = pointAfterRead(world, statement, result);
+    if (point !== undefined) {
+      this.#lastRead = point;
+      await reach(this.#user, { ...point, isExclusive: isShared });
+    }
+    return result;
+  }
+
+  async commit(): Promise<void> {
+    const { world, process, isShared } = this.#user;
+    await whileRunning(this.#user);
+    const failure = this.#writes.length > 0 ? await this.#commitWrites() : await this.#commitReads();
+
+    if (isShared) await process.sleep(world.latencyMs(process));
+    if (failure !== undefined) throw failure;
+  }
+
+  async #commitReads(): Promise<undefined> {
+    await this.#end('commit');
+    // The locks are released now, so what was read can become outdated.
+    if (this.#lastRead !== undefined) await reach(this.#user, this.#lastRead);
+  }
+
+  /** Resolves to the error of an injected fault. */
+  async #commitWrites(): Promise<Error | undefined> {
+    const { world, process, isShared } = this.#user;
+    const tables = [...new Set(this.#writes.flatMap(({ sql }) => writtenTablesOf(sql)))];
+    const detail = this.#writes.map(describe).join('\n');
+    const point = { kind: 'commit', tables, detail, site: this.#site } as const;
+    if (!this.#isMigration && !tables.every(isPlatformTable)) world.hasApplicationWrites = true;
+
+    const held = world.reach(process, { ...point, phase: 'before', isExclusive: isShared });
+    const isForced = world.takeForcedFailure() !== undefined;
+    await held;
+    await whileRunning(this.#user);
+
+    const what = `a commit to ${tables.join(', ')}`;
+    const lost = world.strikes('commit', process.name, what, () => `loses its database during ${what}`);
+    const isApplied = !isForced && (!lost || lost.random.chance(0.5));
+    await this.#end(isApplied ? 'commit' : 'rollback');
+    if (isApplied) await reach(this.#user, { ...point, phase: 'after' });
+    if (!lost && !isForced) return undefined;
+
+    const cause = new Error('The connection was lost.');
+    if (isApplied || lost?.random.chance(0.5)) return new OutcomeUnknown(cause);
+    // A known rollback makes the transaction's callback run again.
+    return new DatabaseUnavailable(cause, { isTransient: true });
+  }
+
+  #end(how: 'commit' | 'rollback'): Promise<void> {
+    this.#user.process.onCrash.delete(this.rollback);
+    return this.#session[how]();
+  }
+}
+
+function writtenTablesOf(sql: string): string[] {
+  const targets = sql.match(/\b(into|delete\s+from|(?<!do |for |key )update)\s+\S+/gi);
+  return targets === null ? ['schema'] : tablesOf(targets.join(' '));
+}
+
+function describe({ sql, parameters }: Statement): string {
   return parameters.length === 0 ? sql : `${sql} -- ${parameters.map(String).join(', ')}`;
 }

@@ -35,6 +35,8 @@ function describe(fault: Fault, what: string): string {
 /** Serves one origin as a simulated process. */
 export class ExternalServer {
   readonly received: ReceivedRequest[] = [];
+  /** Those that it did not refuse. The explorer empties this before each trial. */
+  readonly accepted: ReceivedRequest[] = [];
   readonly #world: World;
   readonly #origin: URL;
   readonly #handle: External;
@@ -55,10 +57,19 @@ export class ExternalServer {
 
   async #serve(incoming: IncomingMessage, outgoing: ServerResponse): Promise<void> {
     const { method = 'GET', url: path = '/' } = incoming;
+    const sender = this.#world.lastSenders.get(this.#process.name);
     const body = await buffer(incoming).catch(() => undefined);
     if (body === undefined) return;
     const what = `${method} ${path.split('?', 1)}`;
     const world = this.#world;
+    const isForcedAt = async (phase: 'before' | 'after'): Promise<boolean> => {
+      const held = sender && world.reach(sender, { kind: 'request', phase, tables: [this.#origin.host] });
+      const isForced = world.takeForcedFailure() !== undefined;
+      await held;
+      return isForced;
+    };
+
+    if (await isForcedAt('before')) return void outgoing.writeHead(500).end();
     const fault = world.strikes('external', this.#process.name, what, (each) => describe(each, what));
     const trouble = fault && troubleOf(fault);
     const durationMs = fault?.durationMs ?? 0;
@@ -68,8 +79,10 @@ export class ExternalServer {
       return void outgoing.writeHead(429, { 'retry-after': String(Math.ceil(durationMs / 1_000)) }).end();
     if (trouble === '500') return void outgoing.writeHead(500).end();
     if (trouble === 'slow') await this.#process.sleep(durationMs);
+
     const headers = incoming.headers as Record<string, string>;
-    this.received.push({ method, path, headers, body: body.toString() });
+    const received = { method, path, headers, body: body.toString() };
+    this.received.push(received);
     world.busy();
     const request = new Request(new URL(path, this.#origin), {
       method,
@@ -79,7 +92,9 @@ export class ExternalServer {
     const response = await this.#handle(request);
     if (!(response instanceof Response))
       throw new TypeError(`The stand-in for ${this.#origin.origin} must return a Response.`);
-    if (trouble === 'lost') return void incoming.socket.resetAndDestroy();
+    if (response.status < 400) this.accepted.push(received);
+
+    if ((await isForcedAt('after')) || trouble === 'lost') return void incoming.socket.resetAndDestroy();
     outgoing.writeHead(response.status, [...response.headers].flat());
     // The caller may be gone.
     await pipeline(response.body ?? [], outgoing).catch(() => {});

@@ -9,8 +9,18 @@ export const limits = {
   pointsAtFullRate: 10,
   /** The invariant is first checked when nothing was written for longer than a lease or a backoff. */
   quietMs: 6_000,
-  /** The same, for the check that repeating an operation changes nothing. */
-  repeatQuietMs: 1_200,
+  /** The same, if no job, event or transaction is pending. */
+  idleMs: 250,
+  /** One seed in this many migrates empty databases, and waits for all of `quietMs`. */
+  thoroughSeedPeriod: 10,
+  /** Work that is due within this time is waited for. Later work is a timer. */
+  dueSoonMs: 5_000,
+  /** How far the clocks move for a schedule at least, so that a sweeper finds something expired. */
+  scheduleSkipMs: 50 * 60_000,
+  /** How long a generated call waits for the first item of a stream. */
+  streamWaitMs: 200,
+  /** The part of a time budget that exploration may use. */
+  explorationShare: 0.8,
   /** How long the invariant may take to become true after the faults have ended. */
   settleMs: 120_000,
   /** How long the services may take to start, and the workload or the invariant to finish. */

@@ -23,11 +23,17 @@ const frames = { message: 17, request: 18, response: 19, streamOpen: 21, streamD
 
 /** Splits the bytes of one connection into messages. A process writes a message's head in one event. */
 export class Conversation {
+  /** Tells the connections of a run apart. */
+  readonly number: number;
   #protocol: Protocol | undefined;
   /** The labels of requests without a response: by id on a link, and the last one otherwise. */
   readonly #open = new Map<number, string>();
   /** The streams on which a gateway awaits the head of a response. */
   readonly #forwarded = new Set<number>();
+
+  constructor(number: number) {
+    this.number = number;
+  }
 
   /** HTTP/2 has dates in it. A WebSocket's key and masks may come from a copy of a real `randomBytes`. */
   isRepeatable(bytes: Buffer): boolean {

@@ -58,11 +58,7 @@ export class Outcomes {
     place: string,
     request: Promise<R>,
   ): Promise<R> {
-    // A segment with a digit in it is most likely an id.
-    const operation = `${method} ${place
-      .split('?', 1)
-      .join()
-      .replace(/\/(?!v\d+(\/|$))[^/]*\d[^/]*/g, '/*')}`;
+    const operation = operationName(method, place);
     const succeeded = ({ status }: R): Ending =>
       status < 400
         ? { name: 'ok' }
@@ -70,9 +66,9 @@ export class Outcomes {
     return this.#record(operation, request, succeeded, endingOf);
   }
 
-  /** Notes that an operation could not be called. */
-  skip(operation: string, why: string): void {
-    addCounts(this.counts, { [operation]: { [why]: 1 } });
+  /** Notes an outcome that its caller has judged. */
+  count(operation: string, outcome: string): void {
+    addCounts(this.counts, { [operation]: { [outcome]: 1 } });
   }
 
   #record<T>(
@@ -97,6 +93,12 @@ export class Outcomes {
     // A rejection that the workload does not handle must still be reported.
     return called.then((value) => value);
   }
+}
+
+/** Names an HTTP request's operation. A segment with a digit in it is most likely an id. */
+export function operationName(method: string, place: string): string {
+  const [path = ''] = place.split('?', 1);
+  return `${method} ${path.replace(/\/(?!v\d+(\/|$))[^/]*\d[^/]*/g, '/*')}`;
 }
 
 const isRefusal = (status: number): boolean => status < 500 && ![408, 429, 499].includes(status);

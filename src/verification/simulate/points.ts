@@ -50,3 +50,10 @@ export function applicationSite(): string | undefined {
   }
   return undefined;
 }
+
+/** Whether a point concerns only the platform's own tables. */
+export const isBookkeeping = ({ tables }: FaultPoint): boolean => tables.every(isPlatformTable);
+
+/** Whether a commit hands work to a job, a consumer or a saga, or is made by one. */
+export const isHandoff = ({ kind, tables }: FaultPoint): boolean =>
+  kind === 'commit' && tables.some((table) => isPlatformTable(table) && table !== 'holdfast_idempotency');

@@ -1,148 +1,246 @@
 import { mkdirSync, rmSync } from 'node:fs';
-import { HoldfastError } from '../../foundation/std/index.ts';
-import { leave, type Universe, type VirtualProcess } from '../virtual-node/index.ts';
+import {
+  describeError,
+  HoldfastError,
+  keyHeader,
+  must,
+  operationsPath,
+} from '../../foundation/std/index.ts';
+import {
+  currentProcess,
+  LeftSimulation,
+  leave,
+  type Universe,
+  type VirtualProcess,
+} from '../virtual-node/index.ts';
+import type { Call, Reply } from './calls/call.ts';
 import { connectClient } from './client.ts';
 import { Databases } from './databases.ts';
 import { Directory } from './directory.ts';
 import { ExternalServer } from './externals.ts';
 import { limits } from './limits.ts';
 import { Outcomes } from './outcomes.ts';
+import { ServerUnusable } from './postgres/errors.ts';
 import type { Served, Servers } from './programs/servers.ts';
-import { type Plan, startPrograms } from './programs.ts';
-import type { Scenario, Simulated } from './scenario.ts';
+import { type Plan, type Program, startPrograms } from './programs.ts';
+import type { ScenarioSettings, Simulated } from './scenario.ts';
+import { PlatformWork } from './tables/platform-work.ts';
+import { SqlStore } from './tables/sql-store.ts';
+import type { BackgroundWork, TableStore, Tables } from './tables/store.ts';
 import type { World } from './world.ts';
 
 const runs = new WeakMap<Universe, Run>();
 
 export const runOf = (process: VirtualProcess): Run | undefined => runs.get(process.universe);
+export const currentRun = (): Run => must(runOf(must(currentProcess(), 'a simulated process')), 'a run');
+
+/** Whether an error says that the system cannot be simulated, as opposed to showing a bug in it. */
+export const endsSimulation = (error: unknown): boolean =>
+  error instanceof LeftSimulation || error instanceof ServerUnusable;
+
+const originOf = ({ port }: Program): string => `http://127.0.0.1:${port}`;
+
+/** The instances of a program share one address. */
+const serviceOriginOf = ({ port, standalone }: Program): string =>
+  `http://127.0.0.1:${standalone?.servicePort ?? port}`;
 
 /** The system and its client in one world. */
 export class Run {
   readonly world: World;
+  readonly plan: Plan;
   readonly outcomes = new Outcomes();
   readonly databases: Databases;
   readonly client: VirtualProcess;
-  readonly #plan: Plan;
+  /** The stand-ins, by origin. */
+  readonly externals = new Map<string, ExternalServer>();
+  readonly stores: TableStore[] = [];
+  readonly background: BackgroundWork[] = [];
+  /** The services that have an `authenticate` of their own. `findAuthenticators` fills it. */
+  readonly selfAuthenticating = new Set<string>();
+  lastCall: Call | undefined;
+  /** Sees each `fetch` of the client. */
+  onFetch: ((request: Request, response: Promise<Response>) => void) | undefined;
   readonly #servers: Servers;
-  readonly #externals = new Map<string, ExternalServer>();
+  #simulated: Simulated | undefined;
 
   constructor(world: World, plan: Plan, servers: Servers) {
     this.world = world;
-    this.#plan = plan;
+    this.plan = plan;
     this.#servers = servers;
     this.databases = new Databases(world);
     this.client = world.universe.spawn({ name: 'client', env: { ...process.env } });
     runs.set(world.universe, this);
   }
 
-  /** Rejects with what went wrong. */
-  async play<Result>(scenario: Scenario<Result>): Promise<void> {
+  get simulated(): Simulated {
+    return must(this.#simulated, 'a started run');
+  }
+
+  /** Starts the system and runs the setup, without faults. The run must be closed even if this rejects. */
+  async start({ externals = {}, setup }: ScenarioSettings): Promise<void> {
     const { world, client } = this;
+    mkdirSync(this.plan.dataFolder, { recursive: true });
+    const served = await this.#servers.serve(world);
+    this.stores.push(served.redis);
+    this.background.push(served.redis);
+    for (const [origin, handle] of Object.entries(externals)) {
+      this.externals.set(new URL(origin).origin, new ExternalServer(world, origin, handle));
+    }
+
+    this.outcomes.isRecording = false;
+    const simulated = await world.complete(
+      client,
+      'The start of the services',
+      () => this.#start(served),
+      limits.startMsMax,
+    );
+    const given = setup && (await this.inClient('The setup', () => setup(simulated)));
+    this.#simulated = { ...simulated, given };
+    world.story.splice(0, Number.POSITIVE_INFINITY, ...world.story.filter(({ type }) => type === 'note'));
+  }
+
+  /** Runs the world until `work`, which runs in the client's process, has settled. */
+  inClient<T>(what: string, work: () => T | Promise<T>): Promise<T> {
+    return this.world.complete(this.client, what, work);
+  }
+
+  /** `beforeRemoval` may read the services' files. Rejects if a process has thrown an uncaught exception. */
+  async close(beforeRemoval?: () => void): Promise<void> {
+    await this.world.universe.close();
+    await this.databases.close();
+    await this.#servers.release();
+    beforeRemoval?.();
+    rmSync(this.plan.dataFolder, { recursive: true, force: true });
+    this.world.scheduler.throwIfFailed();
+  }
+
+  serviceOf({ name }: VirtualProcess): string {
+    return this.plan.programs.find(({ instance }) => instance === name)?.service ?? name;
+  }
+
+  serviceAt(origin: string): string | undefined {
+    return this.plan.programs.find((program) =>
+      [originOf(program), serviceOriginOf(program)].includes(origin),
+    )?.service;
+  }
+
+  /** The live process of a service's instance, counted from 0. */
+  instanceOf(service: string, number: number): VirtualProcess | undefined {
+    const instance = this.#programOf(service, number)?.instance;
+    return [...this.world.fallible].find(({ name, isAlive }) => isAlive && name === instance);
+  }
+
+  // The remaining methods run in the client's process.
+
+  /** Sends a call straight to the instance of this number, or without one as an ordinary client would. */
+  async send(call: Call, instance?: number): Promise<Reply> {
+    const isDirect = instance !== undefined;
+    const address = (service: string): string => {
+      const program = isDirect ? this.#programOf(service, instance) : undefined;
+      return program ? originOf(program) : this.simulated.address(service);
+    };
+    this.lastCall = call;
     try {
-      mkdirSync(this.#plan.dataFolder, { recursive: true });
-      const served = await this.#servers.serve(world);
-      for (const [origin, handle] of Object.entries(scenario.externals ?? {})) {
-        this.#externals.set(new URL(origin).origin, new ExternalServer(world, origin, handle));
-      }
-      const simulated = await world.complete(
-        client,
-        'The start of the services',
-        () => this.#start(served),
-        limits.startMsMax,
-      );
-      world.story.splice(0, Number.POSITIVE_INFINITY, ...world.story.filter(({ type }) => type === 'note'));
-      world.faultsUntilMs = world.nowMs + limits.faultsMs;
-      const result = await world.complete(client, 'The workload', () => scenario.workload(simulated));
-      this.outcomes.isRecording = false;
-      const endMs = Math.max(world.nowMs, world.faultsUntilMs) + (scenario.settleMs ?? limits.settleMs);
-      const check = async (): Promise<void> => {
-        if ((await scenario.invariant({ ...simulated, result })) === false)
-          throw new Error('The invariant returned false.');
-      };
-      await world.complete(client, 'The invariant', () => this.#settle(endMs, check));
-    } finally {
-      await this.#close();
+      return await call.operation.send(call, { run: this, isDirect, address });
+    } catch (error) {
+      return { status: 0, body: describeError(error) };
     }
   }
 
+  async findAuthenticators(): Promise<void> {
+    const { apis, clusterKey } = this.plan;
+    for (const { name, bindings, credentials } of apis) {
+      if (credentials !== undefined) this.selfAuthenticating.add(name);
+      if (credentials !== undefined || bindings.every(({ auth }) => auth === 'none')) continue;
+      const response = await this.simulated.request(name, {
+        path: operationsPath,
+        headers: { [keyHeader]: clusterKey },
+      });
+      if (response.status === 200 && Object(response.json()).hasAuthenticate)
+        this.selfAuthenticating.add(name);
+    }
+  }
+
+  /** Adds the services' databases to `stores`. */
+  async openStores(): Promise<void> {
+    for (const service of this.databases.services)
+      this.stores.push(await SqlStore.open(service, this.databases.get(service)));
+  }
+
+  async snapshot(): Promise<Tables> {
+    return Object.assign({}, ...(await Promise.all(this.stores.map((store) => store.snapshot()))));
+  }
+
+  async skipIds(count: number): Promise<void> {
+    this.world.writeCount += 1;
+    for (const store of this.stores) await store.skipIds?.(count);
+  }
+
+  async unfinished(): Promise<string[]> {
+    return (await Promise.all(this.background.map((work) => work.unfinished()))).flat();
+  }
+
+  async timers(): Promise<string[]> {
+    return (await Promise.all(this.background.map((work) => work.timers()))).flat();
+  }
+
+  async fire(timer: string): Promise<void> {
+    this.world.writeCount += 1;
+    for (const work of this.background) await work.fire(timer);
+  }
+
+  #programOf(service: string, number: number): Program | undefined {
+    const programs = this.plan.programs.filter((program) => program.service === service);
+    return programs[number % programs.length];
+  }
+
   async #start(served: Served): Promise<Simulated> {
-    const { world, client, outcomes } = this;
-    const { programs } = this.#plan;
+    const { world, client, outcomes, databases } = this;
+    const { programs } = this.plan;
     const directory = new Directory(
       world,
       programs.map(({ service }) => service),
     );
     await startPrograms(world, programs, directory);
-    await this.databases.openDirectly(served.databases);
+    await databases.openDirectly(served.databases);
+
+    const skip = (byMs: number): void => {
+      world.universe.epochMs += byMs;
+      world.busy(limits.quietMs);
+    };
+    this.background.push(
+      new PlatformWork(new Map(databases.services.map((name) => [name, databases.get(name)])), skip),
+    );
+
     const address = (name: string): string => {
       const found = programs.find(({ service, instance }) => service === name || instance === name);
-      const servicePort = found?.service === name ? found.standalone?.servicePort : undefined;
+      if (found?.service === name) return serviceOriginOf(found);
       return found
-        ? `http://127.0.0.1:${servicePort ?? found.port}`
+        ? originOf(found)
         : leave(client, `called ${name}`, 'add it or a stand-in to the services');
     };
     const hasRegistry = programs.some(({ service }) => service === 'registry');
-    const calls = connectClient(hasRegistry ? [address('registry')] : directory, this.#plan, outcomes);
+    const calls = connectClient(hasRegistry ? [address('registry')] : directory, this.plan, outcomes);
     // The gateway and the callers learn of the last instance.
     await client.sleep(50);
+
     return {
       address,
       request: calls.request,
       client: calls.client,
-      database: (name) => this.databases.get(name) as never,
+      database: (name) => databases.get(name) as never,
       received: (origin) => this.#external(origin).received,
       mails: () => served.mails,
       random: client.random('workload'),
       sleep: (delayMs) => client.sleep(delayMs),
-      skip(byMs) {
-        world.universe.epochMs += byMs;
-        world.busy();
-      },
+      skip,
     };
   }
 
-  get clusterKey(): string {
-    return this.#plan.clusterKey;
-  }
-
-  /** Resolves when nothing has been written and no fault has lasted for `quietMs`, or at `endMs`. */
-  async untilQuiet(quietMs: number, endMs: number): Promise<void> {
-    for (
-      let leftMs = 1;
-      leftMs > 0.001;
-      leftMs = Math.min(this.world.busyUntilMs + quietMs, endMs) - this.world.nowMs
-    ) {
-      await this.client.sleep(leftMs);
-    }
-  }
-
   #external(origin: string): ExternalServer {
-    const server = this.#externals.get(URL.parse(origin)?.origin ?? '');
+    const server = this.externals.get(URL.parse(origin)?.origin ?? '');
     if (server === undefined)
       throw new HoldfastError('invalid_argument', `externals has no stand-in for ${origin}.`);
     return server;
-  }
-
-  /** Checks when the services are idle, and again at growing intervals, because recovery may still be due. */
-  async #settle(endMs: number, check: () => Promise<void>): Promise<void> {
-    const { world, client } = this;
-    for (let pauseMs: number = limits.quietMs; ; pauseMs *= 2) {
-      await this.untilQuiet(limits.quietMs, endMs);
-      world.faultsUntilMs = 0;
-      try {
-        return await check();
-      } catch (error) {
-        if (world.nowMs >= endMs - 1) throw error;
-      }
-      await client.sleep(Math.min(pauseMs, endMs - world.nowMs));
-    }
-  }
-
-  async #close(): Promise<void> {
-    await this.world.universe.close();
-    await this.databases.close();
-    await this.#servers.release();
-    rmSync(this.#plan.dataFolder, { recursive: true, force: true });
-    this.world.scheduler.throwIfFailed();
   }
 }

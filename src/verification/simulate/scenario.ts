@@ -19,6 +19,9 @@ export interface Simulated {
   received(origin: string): readonly ReceivedRequest[];
   /** The mails that the stand-in for SMTP has accepted. */
   mails(): readonly ReceivedMail[];
+  /** What the scenario's `setup` returned. */
+  // biome-ignore lint/suspicious/noExplicitAny: each scenario has values of its own
+  readonly given?: any;
   /** Seeded random numbers. */
   readonly random: Prng;
   /** Lets time pass. */
@@ -38,6 +41,15 @@ export interface Scenario<Result = unknown> extends ScenarioSettings {
 }
 
 export interface ScenarioSettings {
+  /**
+   * Prepares what calls cannot create, after each start and without faults. Generated calls use the returned
+   * values for fields of the same name, and are made as its `callers`, a list of `Caller`.
+   */
+  readonly setup?: ((simulated: Simulated) => unknown) | undefined;
+  /** What exploration does not compare: `[service.]table[.column]`, or an outside host. */
+  readonly ignore?: readonly string[] | undefined;
+  /** The findings that are intended, by id, each with the reason. */
+  readonly accept?: Readonly<Record<string, string>> | undefined;
   /** Stand-ins for outside APIs, by origin. They suffer faults too. */
   readonly externals?: Readonly<Record<string, External>> | undefined;
   /** The kinds of faults to choose from; all by default. */
@@ -46,7 +58,7 @@ export interface ScenarioSettings {
   readonly settleMs?: number | undefined;
   /** Lets a run pass in which every call of the workload ends in an unexpected error. */
   readonly allowOnlyErrors?: boolean | undefined;
-  /** The users of generated calls. Without them, a service with `authenticate` is called anonymously. */
+  /** Users for generated calls, as `authenticate` would return them, besides those who sign up. */
   readonly users?:
     | readonly { readonly id: string | number; readonly [field: string]: unknown }[]
     | undefined;
@@ -68,6 +80,10 @@ export interface ScenarioSettings {
  * });
  */
 export function defineScenario<Result>(scenario: Scenario<Result>): Scenario<Result>;
+/** Without an invariant, the workload's calls are explored: each is disturbed at each of its points. */
+export function defineScenario<Result>(
+  scenario: Omit<Scenario<Result>, 'invariant'>,
+): Omit<Scenario<Result>, 'invariant'>;
 /** Without a workload and an invariant, calls are generated from the contracts. */
 export function defineScenario(settings: ScenarioSettings): ScenarioSettings;
 export function defineScenario(scenario: ScenarioSettings): ScenarioSettings {

@@ -47,6 +47,12 @@ export function patchPlatform(patches: Patches): void {
   );
   patches.replace(globalThis, 'fetch', (process, fetch) => (input, init) => {
     const run = runOf(process);
-    return run?.client === process ? recordFetch(run.outcomes, fetch, input, init) : fetch(input, init);
+    if (run?.client !== process) return fetch(input, init);
+    if (run.onFetch === undefined) return recordFetch(run.outcomes, fetch, input, init);
+
+    const request = new Request(input, init);
+    const response = fetch(request.clone());
+    run.onFetch(request, response);
+    return response;
   });
 }

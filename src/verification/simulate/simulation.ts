@@ -1,14 +1,28 @@
 import { setTimeout } from 'node:timers/promises';
-import { LeftSimulation, virtualizeNode } from '../virtual-node/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import { virtualizeNode } from '../virtual-node/index.ts';
+import type { CallSource } from './calls/call.ts';
+import { operationOf } from './calls/contracts.ts';
+import { scriptOf } from './calls/script.ts';
+import { WorkloadRecorder } from './calls/workload.ts';
+import { workOf } from './explore/checks/check.ts';
+import { Explorer } from './explore/explorer.ts';
+import { exploreWithInvariant } from './explore/with-invariant.ts';
+import { backgroundEnds, generatedWorkload, type IsKnown, tolerantWorkload } from './generated/scenario.ts';
+import { GeneratedCalls } from './generated/source.ts';
 import { limits } from './limits.ts';
 import type { OutcomeCounts } from './outcomes.ts';
-import { ServerUnusable } from './postgres/errors.ts';
 import { Servers } from './programs/servers.ts';
 import type { Plan } from './programs.ts';
-import { reportFailure, type SimulationFailure } from './report.ts';
-import { Run } from './run.ts';
+import { publishExploration, severityOf } from './report/exploration.ts';
+import { reportFailure, type SimulationFailure } from './report/failure.ts';
+import { type Exploration, findingId } from './report/finding.ts';
+import { endsSimulation, Run } from './run.ts';
 import type { Scenario } from './scenario.ts';
 import { patchPlatform } from './seams.ts';
+import { MigratedFiles } from './seeds/migrated-files.ts';
+import { type Played, play } from './seeds/play.ts';
+import { reduceFaults } from './seeds/reduce.ts';
 import { type FaultKind, faultKinds, World } from './world.ts';
 
 /** What one passing seed adds to the summary. */
@@ -20,9 +34,12 @@ export interface SeedResult {
   readonly traceHash: number;
 }
 
-export interface Played {
-  readonly run: Run;
-  readonly failure?: { readonly error: unknown } | undefined;
+/** What is to be replayed: a random seed, or a finding of the exploration with that seed. */
+export interface Replayed {
+  readonly seed: number;
+  readonly finding?: string | undefined;
+  /** Whether the scenario is explored unless that is turned off. */
+  readonly exploresByDefault: boolean;
 }
 
 export interface SimulationSettings {
@@ -30,49 +47,116 @@ export interface SimulationSettings {
   readonly postgres?: string | undefined;
   /** Where the page of a failure is written. */
   readonly reportFolder: string;
-  /** Returns the sentence that says how to replay a seed. */
-  replay(seed: number): string;
+  /** Returns the sentence that says how to replay a failure. */
+  replay(replayed: Replayed): string;
+}
+
+export interface ExploreRequest {
+  readonly seed: number;
+  /** The default is to explore unless the scenario has an invariant. */
+  readonly explore?: boolean | undefined;
+  /** The id of the one finding to look for. */
+  readonly replay?: string | undefined;
+  isOutOfTime(): boolean;
 }
 
 /** Keeps Node virtualized, with the platform's seams, until it is disposed of. */
 export const virtualize = (): Disposable => virtualizeNode(patchPlatform);
 
-/** Plays the seeds of one scenario on one system. Node must be virtualized meanwhile. */
-export class Simulation<Result> {
+/** Explores one scenario on one system, and plays its seeds. Node must be virtualized meanwhile. */
+export class Simulation {
   readonly #plan: Plan;
-  readonly #scenario: Scenario<Result>;
+  readonly #given: Partial<Scenario>;
+  /** The given scenario, with a workload and an invariant where it has none. */
+  readonly #scenario: Scenario;
   readonly #settings: SimulationSettings;
+  /** Undefined if the scenario has a workload. */
+  readonly #source: CallSource | undefined;
+  readonly #migrated = new MigratedFiles();
   readonly #servers: Servers;
   #hasTestedSomething: boolean;
 
-  constructor(plan: Plan, scenario: Scenario<Result>, settings: SimulationSettings) {
+  constructor(plan: Plan, given: Partial<Scenario>, settings: SimulationSettings) {
     this.#plan = plan;
     this.#servers = new Servers(plan);
-    this.#scenario = scenario;
+    this.#given = given;
     this.#settings = settings;
-    this.#hasTestedSomething = scenario.allowOnlyErrors === true;
+    this.#hasTestedSomething = given.allowOnlyErrors === true;
+
+    const isKnown: IsKnown = (check, subject) =>
+      findingId(check, check === 'background' ? workOf(subject) : subject) in (given.accept ?? {});
+    let { workload } = given;
+    if (workload === undefined) {
+      this.#source = sourceOf(plan, given);
+      workload = generatedWorkload(this.#source, isKnown);
+    } else if (given.invariant === undefined) workload = tolerantWorkload(workload);
+    this.#scenario = { ...given, workload, invariant: given.invariant ?? backgroundEnds(isKnown) };
   }
 
-  /** Starts the services once. That loads their modules, and creates the tables on PostgreSQL. */
+  /** Starts the services once. That loads their modules, and creates their tables. */
   async open(): Promise<void> {
     await this.#servers.open(this.#settings.postgres);
     const world = new World(0, []);
     // Whatever this start leaves in the tables has expired when a seed begins.
     world.universe.epochMs -= 60_000;
+    let isStarted = false;
     // A test runner may load modules in its own way, which takes real time.
     const waitForModules = (): Promise<void> | undefined => {
-      if (world.faultsUntilMs > 0) return undefined;
+      if (isStarted) return undefined;
       world.scheduler.after(100, waitForModules);
       return setTimeout(25);
     };
     world.scheduler.after(500, waitForModules);
-    const { externals } = this.#scenario;
-    await new Run(world, this.#plan, this.#servers).play({ externals, workload() {}, invariant() {} });
+
+    const run = new Run(world, this.#plan, this.#servers);
+    try {
+      await run.start({ externals: this.#given.externals });
+      isStarted = true;
+      await run.inClient('The start of the services', () => run.client.sleep(limits.quietMs));
+    } finally {
+      // A start that writes rows of its own would write them a second time into a copy.
+      const files = isStarted && !world.hasApplicationWrites ? run.databases.files : [];
+      await run.close(() =>
+        this.#migrated.save(files.filter((file) => file.startsWith(this.#plan.dataFolder))),
+      );
+    }
     await this.#servers.snapshot();
   }
 
   async close(): Promise<void> {
     await this.#servers.close();
+  }
+
+  /** Resolves to undefined if the scenario is not to be explored. Findings do not make it reject. */
+  async explore({ seed, explore, replay, isOutOfTime }: ExploreRequest): Promise<Exploration | undefined> {
+    const { invariant, faults = faultKinds, ignore = [], accept = {} } = this.#given;
+    if (replay === undefined && !(explore ?? invariant === undefined)) return undefined;
+
+    const source = invariant ? undefined : (this.#source ?? (await this.#record(seed)));
+    const judging = { accept, toleratesServerErrors: source?.toleratesServerErrors === true };
+    const options = { seed, faults, ignore, until: replay, isOutOfTime };
+    const playOnce = (prepare: (world: World) => void): Promise<Played> => {
+      const run = this.#newRun(new World(seed, []));
+      return play(run, this.#scenario, { isPatient: false, prepare: () => prepare(run.world) });
+    };
+    const explorer =
+      source &&
+      new Explorer({
+        ...options,
+        source,
+        start: (each) => this.#startForExploration(each),
+        isFailure: (evidence) => severityOf(evidence, judging) === 'failure',
+      });
+    const explored = await (explorer?.explore() ?? exploreWithInvariant(playOnce, options));
+
+    return publishExploration(explored, {
+      ...judging,
+      only: replay,
+      allowOnlyErrors: this.#given.allowOnlyErrors === true || source === undefined,
+      folder: this.#settings.reportFolder,
+      redact: source?.redact,
+      replay: (finding) => this.#replay(seed, finding),
+    });
   }
 
   /** Rejects with a `SimulationFailure`, or with `failed_precondition` if the code leaves the simulation. */
@@ -83,20 +167,49 @@ export class Simulation<Result> {
     if (played.failure !== undefined) throw await this.#explain(seed, played);
     if (!this.#hasTestedSomething && outcomes.onlyError !== undefined)
       await this.#requireSuccess(seed, played);
+
     const faults = world.faults.map(({ kind }) => kind);
     return { seed, virtualMs: world.nowMs, faults, outcomes: outcomes.counts, traceHash: world.traceHash };
   }
 
-  async #play(seed: number, only?: readonly string[]): Promise<Played> {
-    const world = new World(seed, this.#scenario.faults ?? faultKinds, only && new Set(only));
-    const run = new Run(world, this.#plan, this.#servers);
+  #newRun(world: World, migrates = false): Run {
+    if (!migrates) this.#migrated.restore();
+    return new Run(world, this.#plan, this.#servers);
+  }
+
+  async #startForExploration(seed: number): Promise<Run> {
+    const run = this.#newRun(new World(seed, []));
     try {
-      await run.play(this.#scenario);
-      return { run };
+      await run.start(this.#given);
+      await run.inClient('The preparation', () => run.findAuthenticators().then(() => run.openStores()));
+      return run;
     } catch (error) {
-      if (error instanceof LeftSimulation || error instanceof ServerUnusable) throw error;
-      return { run, failure: { error } };
+      await run.close();
+      throw error;
     }
+  }
+
+  /** Runs the workload undisturbed, and returns its calls. */
+  async #record(seed: number): Promise<CallSource> {
+    const run = await this.#startForExploration(seed);
+    const record = async (): Promise<CallSource> => {
+      const calls = await new WorkloadRecorder(run).record(this.#scenario.workload);
+      return scriptOf(calls, { given: run.simulated.given, tables: await run.snapshot() });
+    };
+    try {
+      return await run.inClient('The workload', record).finally(() => run.close());
+    } catch (error) {
+      throw endsSimulation(error) ? error : this.#report(seed, { run, failure: { error } });
+    }
+  }
+
+  #play(seed: number, only?: readonly string[]): Promise<Played> {
+    const isThorough = seed % limits.thoroughSeedPeriod === 1;
+    const world = new World(seed, this.#given.faults ?? faultKinds, only && new Set(only));
+    world.needsSites = only !== undefined;
+    const run = this.#newRun(world, isThorough);
+    const prepare = (): unknown => this.#source && run.findAuthenticators();
+    return play(run, this.#scenario, { isPatient: isThorough, prepare });
   }
 
   /** Faults may well make every call of one seed fail, so the seed is judged without them. */
@@ -104,38 +217,50 @@ export class Simulation<Result> {
     const { run } = played.run.world.faults.length === 0 ? played : await this.#play(seed, []);
     const { onlyError } = run.outcomes;
     if (onlyError === undefined) return;
+
     const error = new Error(
       'The workload tested nothing, because every call ended in an unexpected error. ' +
         `The most common one is ${onlyError}\n` +
         'Set allowOnlyErrors if that is intended.',
     );
-    throw reportFailure(
-      seed,
-      { run, failure: { error } },
-      this.#settings.reportFolder,
-      this.#settings.replay(seed),
-    );
+    throw this.#report(seed, { run, failure: { error } });
   }
 
-  /** Takes faults out of the run, in ever smaller groups, for as long as it still fails (Zeller's ddmin). */
   async #explain(seed: number, full: Played): Promise<SimulationFailure> {
-    const { reportFolder, replay } = this.#settings;
     if ((await this.#play(seed)).failure === undefined) {
       const why =
         'It did not repeat. Some state probably outlives a run, such as a variable of a shared module.';
-      return reportFailure(seed, full, reportFolder, why);
+      return this.#report(seed, full, why);
     }
-    const keysOf = ({ run }: Played): string[] => run.world.faults.map(({ key }) => key);
-    let [smallest, runs] = [full, 0];
-    for (let size = keysOf(full).length; size > 0; ) {
-      const before = smallest;
-      for (let start = 0; start < keysOf(smallest).length && runs++ < limits.reductionRunsMax; ) {
-        const played = await this.#play(seed, keysOf(smallest).toSpliced(start, size));
-        if (played.failure === undefined) start += size;
-        else smallest = played;
-      }
-      size = size > 1 ? Math.ceil(size / 2) : Number(smallest !== before);
-    }
-    return reportFailure(seed, smallest, reportFolder, replay(seed));
+    return this.#report(seed, await reduceFaults(full, (keys) => this.#play(seed, keys)));
   }
+
+  #report(seed: number, played: Played, advice = this.#replay(seed)): SimulationFailure {
+    return reportFailure(seed, played, {
+      folder: this.#settings.reportFolder,
+      advice,
+      redact: this.#source?.redact,
+    });
+  }
+
+  #replay(seed: number, finding?: string): string {
+    return this.#settings.replay({ seed, finding, exploresByDefault: this.#given.invariant === undefined });
+  }
+}
+
+function sourceOf({ apis, calls = [] }: Plan, { users }: Partial<Scenario>): CallSource {
+  if ('propose' in calls) return calls;
+
+  const operations = [
+    ...calls,
+    ...apis.flatMap((api) => api.bindings.map((binding) => operationOf(api, binding))),
+  ];
+  if (operations.length === 0) {
+    const text =
+      'There is no scenario, and no contract to generate calls from. ' +
+      "Add one: orders: { module: './orders.ts', api: Orders }";
+    throw new HoldfastError('invalid_argument', text);
+  }
+  // A program that knows nothing of Holdfast may use 500 for ordinary refusals.
+  return new GeneratedCalls(operations, { users, toleratesServerErrors: calls.length > 0 });
 }

@@ -13,6 +13,7 @@ export class Traffic {
   readonly #lastReported = new WeakMap<Endpoint, StoryEvent>();
   /** When the partition of each pair of processes ends. */
   readonly #partitions = new Map<string, number>();
+  #conversationCount = 0;
 
   constructor(world: World) {
     this.#world = world;
@@ -41,18 +42,19 @@ export class Traffic {
   /** Returns the first message that a fault can strike. */
   #read(from: Endpoint, bytes: Buffer): Message | undefined {
     const client = from.isClient ? from : from.peer;
-    const conversation = this.#conversations.get(client) ?? new Conversation();
+    const conversation = this.#conversations.get(client) ?? new Conversation(this.#conversationCount++);
     this.#conversations.set(client, conversation);
     const messages = conversation.read(bytes, from.isClient).filter(({ isBackground }) => !isBackground);
     this.#world.trace(conversation.isRepeatable(bytes) ? bytes : from.process.name);
-    for (const { type, text, detail, isContinued } of messages) {
+    for (const { type, text, detail, isContinued, label } of messages) {
       const last = isContinued ? this.#lastReported.get(from) : undefined;
-      if (last !== undefined) last.detail = `${last.detail}${detail}`.slice(0, limits.bodyLengthMax);
-      else
-        this.#lastReported.set(
-          from,
-          this.#world.tell({ type, from: from.process.name, to: from.peer.process.name, text, detail }),
-        );
+      if (last !== undefined) {
+        last.detail = `${last.detail}${detail}`.slice(0, limits.bodyLengthMax);
+        continue;
+      }
+      const exchange = `${conversation.number} ${label.replace('the response to ', '')}`;
+      const event = { type, from: from.process.name, to: from.peer.process.name, text, detail, exchange };
+      this.#lastReported.set(from, this.#world.tell(event));
     }
     return messages.find(({ isContinued }) => !isContinued);
   }

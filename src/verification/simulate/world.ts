@@ -33,6 +33,8 @@ export interface StoryEvent {
   readonly from: string;
   readonly to?: string | undefined;
   readonly text: string;
+  /** The same for a request and its response. */
+  readonly exchange?: string | undefined;
   /** A whole message, or the statements of a transaction. */
   detail?: string | undefined;
 }
@@ -55,6 +57,10 @@ export class World {
   onPoint: ((process: VirtualProcess, point: FaultPoint) => Promise<void> | undefined) | undefined;
   /** Set by the explorer at the point before a commit or an outside request, to make that one fail. */
   forcedFailure: 'rollback' | 'lost' | '500' | undefined;
+  /** Counts the points at which something may have been written. */
+  writeCount = 0;
+  /** Whether anything but a migration has written to an application's table. */
+  hasApplicationWrites = false;
   faultsUntilMs = 0;
   /** When the last write happened, or the last injected fault ends, whichever is later. */
   busyUntilMs = 0;
@@ -122,7 +128,10 @@ export class World {
     const { kind, phase, tables, detail, site } = point;
     const isPolling = kind === 'read' && (tables.length === 0 || tables.some(isPlatformTable));
     if (isPolling) return undefined;
-    if (kind !== 'read') this.busy();
+    if (kind !== 'read') {
+      this.writeCount += 1;
+      this.busy();
+    }
     if (!this.fallible.has(process)) return undefined;
 
     if (phase === 'after' && kind !== 'request') {

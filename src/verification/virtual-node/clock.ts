@@ -22,7 +22,7 @@ export function patchClocks(patches: Patches): void {
   patches.define(performance, 'timeOrigin', {
     get() {
       const process = currentProcess();
-      return process === undefined ? timeOrigin : process.wallMs() - process.uptimeMs();
+      return process === undefined ? timeOrigin : process.timeOriginMs;
     },
   });
   patches.replace(process, 'uptime', (process) => () => process.uptimeMs() / 1_000);

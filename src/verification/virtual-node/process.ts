@@ -79,6 +79,8 @@ export class VirtualProcess implements Thread {
   readonly #incarnation: number;
   readonly #startedMs: number;
   #site: { readonly text: string; readonly atMs: number } | undefined;
+  /** The wall clock at the start. No later change of that clock moves it. */
+  readonly timeOriginMs: number;
   readonly #streams = new Map<string, Prng>();
 
   constructor(universe: Universe, options: ProcessOptions, incarnation: number) {
@@ -88,6 +90,7 @@ export class VirtualProcess implements Thread {
     this.name = options.name;
     this.env = options.env;
     this.#startedMs = universe.scheduler.nowMs;
+    this.timeOriginMs = universe.epochMs + this.#startedMs;
   }
 
   /** Each purpose has its own stream, so that a library's pool of random bytes disturbs no other. */

@@ -40,6 +40,10 @@ export interface CallableOperation {
   readonly method: string;
   /** Whether the application declares that a repeated call has no further effect. */
   readonly isIdempotent?: boolean | undefined;
+  /** It stands for delayed work becoming due. */
+  readonly isTimer?: boolean | undefined;
+  /** It is something that a workload does besides calling, and is never disturbed. */
+  readonly isPreparation?: boolean | undefined;
   /** Runs in the client's simulated process. A rejection counts as a reply with status 0. */
   send(call: Call, destination: Destination): Promise<Reply>;
 }
@@ -93,6 +97,8 @@ export interface CallSource {
   readonly isScript: boolean;
   /** Makes a server error that also happens undisturbed a warning. */
   readonly toleratesServerErrors?: boolean | undefined;
+  /** Hides recorded credentials in a text of a report. */
+  readonly redact?: ((text: string) => string) | undefined;
   /** The calls worth trying in this situation. None ends the walk. Runs outside the simulation. */
   propose(situation: Situation): Promise<Call[]>;
 }

@@ -9,14 +9,16 @@ const config = new URL('../testing/fixtures/blog.config.ts', import.meta.url);
 const run = (BUG, seeds) =>
   simulate({ config, env: { BUG }, instances: 1, seeds, settleMs: 10_000, reportFolder });
 
-it('accepts salts, timestamps and replaced rows, and warns when it cannot generate an input', async () => {
-  const { outcomes, warnings } = await run('', 10);
-  expect(
-    Object.keys(outcomes)
-      .filter((operation) => outcomes[operation].ok > 0)
-      .sort(),
-  ).toEqual(['blog.create', 'blog.read', 'blog.review', 'blog.tag']);
-  expect(warnings).toEqual([expect.stringMatching(/^blog\.redeem never succeeded: no input found/)]);
+it('accepts salts, timestamps and replaced rows, and generates text for a pattern', async () => {
+  const { exploration, warnings } = await run('', 3);
+  expect(exploration.reached).toEqual([
+    'blog.create',
+    'blog.read',
+    'blog.tag',
+    'blog.review',
+    'blog.redeem',
+  ]);
+  expect(warnings).toEqual([]);
 }, 120_000);
 
 it.each([

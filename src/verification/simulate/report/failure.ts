@@ -1,12 +1,15 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { describeError } from '../../foundation/std/index.ts';
-import { limits } from './limits.ts';
-import { pageOf } from './page.ts';
-import type { Played } from './simulation.ts';
-import type { StoryEvent } from './world.ts';
+import { describeError } from '../../../foundation/std/index.ts';
+import { limits } from '../limits.ts';
+import type { Played } from '../seeds/play.ts';
+import type { StoryEvent } from '../world.ts';
+import { shortenIds } from './describe.ts';
+import type { Exploration } from './finding.ts';
+import { seedPage, writePage } from './page.ts';
 
-/** A seed broke the workload or the invariant. The message has the story, and `cause` is what was thrown. */
+/**
+ * Exploration has found a bug, or a seed broke the workload or the invariant. The message explains it, and
+ * `cause` is what a seed threw.
+ */
 export class SimulationFailure extends Error {
   override readonly name = 'SimulationFailure';
   readonly seed: number;
@@ -14,6 +17,8 @@ export class SimulationFailure extends Error {
   readonly faults: readonly string[];
   /** The file with the sequence diagram, unless it could not be written. */
   readonly page: string | undefined;
+  /** What was tried and found, if it is the exploration that failed. */
+  readonly exploration: Exploration | undefined;
 
   constructor(
     seed: number,
@@ -21,33 +26,41 @@ export class SimulationFailure extends Error {
     cause: unknown,
     faults: readonly string[] = [],
     page?: string,
+    exploration?: Exploration,
   ) {
     super(message, { cause });
     this.seed = seed;
     this.faults = faults;
     this.page = page;
+    this.exploration = exploration;
   }
+}
+
+interface Reporting {
+  readonly folder: string;
+  /** The last sentence, which says how to replay the seed. */
+  readonly advice: string;
+  readonly redact: ((text: string) => string) | undefined;
 }
 
 export function reportFailure(
   seed: number,
   { run, failure }: Played,
-  folder: string,
-  advice: string,
+  { folder, advice, redact = String }: Reporting,
 ): SimulationFailure {
-  const { story } = run.world;
+  const story = run.world.story.map((event) => ({
+    ...event,
+    text: redact(event.text),
+    detail: redact(event.detail ?? ''),
+  }));
   const faults = story.filter(({ type }) => type === 'fault').map(({ from, text }) => `${from} ${text}`);
   const title = `Seed ${seed} fails${faults.length === 0 ? ' without any fault' : ''}`;
-  const reason = describeError(failure?.error);
-  let page: string | undefined = join(folder, `seed-${seed}.html`);
-  let pageLine = `The whole run is in ${page}`;
-  try {
-    mkdirSync(folder, { recursive: true });
-    writeFileSync(page, pageOf(title, reason, advice, story));
-  } catch (error) {
-    pageLine = `The page of the whole run could not be written: ${describeError(error)}`;
-    page = undefined;
-  }
+  const reason = redact(describeError(failure?.error));
+
+  const { page, problem } = writePage(folder, `seed-${seed}`, seedPage(title, reason, advice, story));
+  const pageLine = page
+    ? `The whole run is in ${page}`
+    : `The page of the whole run could not be written: ${problem}`;
   const lines = [`${title}: ${reason}`, ...linesOf(story), pageLine, advice];
   return new SimulationFailure(seed, lines.join('\n'), failure?.error, faults, page);
 }
@@ -78,7 +91,7 @@ function linesOf(story: readonly StoryEvent[]): string[] {
     if (event === undefined) break;
     const time = (event.atMs / 1_000).toFixed(3).padStart(7);
     const mark = event.type === 'fault' ? '!' : ' ';
-    const line = `${mark} ${time} s  ${who(event).padEnd(width)}  ${event.text}`;
+    const line = `${mark} ${time} s  ${who(event).padEnd(width)}  ${shortenIds(event.text)}`;
     lines.push(line.replaceAll(/\p{Cc}+/gu, ' ').slice(0, limits.storyWidth));
   }
   return lines;

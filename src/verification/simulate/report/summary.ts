@@ -1,7 +1,9 @@
 import { crc32 } from 'node:zlib';
-import { addCounts, type OutcomeCounts } from './outcomes.ts';
-import type { SeedResult } from './simulation.ts';
-import type { FaultKind } from './world.ts';
+import { addCounts, type OutcomeCounts } from '../outcomes.ts';
+import type { SeedResult } from '../simulation.ts';
+import type { FaultKind } from '../world.ts';
+import { warningsOf } from './exploration.ts';
+import type { Exploration } from './finding.ts';
 
 export interface SimulateSummary {
   readonly seeds: number;
@@ -10,15 +12,18 @@ export interface SimulateSummary {
   readonly faults: Readonly<Partial<Record<FaultKind, number>>>;
   /** How often each operation of the workload ended in `ok`, in a declared failure, or in an error code. */
   readonly outcomes: OutcomeCounts;
-  /** Names each operation that was called and never succeeded. */
+  /** Names each operation that was called and never succeeded, and what else deserves a look. */
   readonly warnings: readonly string[];
   /** The same seeds give the same hash of all messages, commits and faults. */
   readonly traceHash: string;
+  /** Absent if the scenario was not explored. */
+  readonly exploration?: Exploration | undefined;
 }
 
 /** Adds up seeds, in any order. */
 export class Tally {
   seeds = 0;
+  exploration: Exploration | undefined;
   readonly #faults: Partial<Record<FaultKind, number>> = {};
   readonly #outcomes: OutcomeCounts = {};
   #virtualMs = 0;
@@ -33,8 +38,11 @@ export class Tally {
   }
 
   summary(): SimulateSummary {
+    const { exploration } = this;
+    const { reached = [], unreached = [] } = exploration ?? {};
+    const explored = new Set([...reached, ...unreached.map(({ operation }) => operation)]);
     const warnings = Object.entries(this.#outcomes)
-      .filter(([, counts]) => counts.ok === undefined)
+      .filter(([operation, counts]) => counts.ok === undefined && !explored.has(operation))
       .map(([operation, counts]) => `${operation} never succeeded: ${listOf(counts)}.`)
       .sort();
     const traceHash = this.#traceHash.toString(16).padStart(8, '0');
@@ -43,8 +51,9 @@ export class Tally {
       virtualMs: this.#virtualMs,
       faults: this.#faults,
       outcomes: this.#outcomes,
-      warnings,
+      warnings: exploration ? [...warningsOf(exploration), ...warnings] : warnings,
       traceHash,
+      ...(exploration && { exploration }),
     };
   }
 }

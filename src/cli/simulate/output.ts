@@ -1,0 +1,48 @@
+import {
+  describeCoverage,
+  describeFailures,
+  failuresOf,
+  listOf,
+  type SuiteResult,
+} from '../../verification/simulate/index.ts';
+import type { Invocation } from '../invocation.ts';
+import { plainTable } from '../terminal/table.ts';
+
+/** Prints a failure to the standard error, and a pass or the JSON to the standard output. */
+export function showResult(invocation: Invocation, result: SuiteResult): void {
+  const { options, out, err } = invocation;
+  const { summary } = result;
+  const { exploration } = summary;
+  const hasFindings = exploration !== undefined && failuresOf(exploration).length > 0;
+  const failure = hasFindings ? describeFailures(exploration) : result.failure;
+
+  if (failure !== undefined) err.exact(failure);
+  if (options.json) out.exact(JSON.stringify({ passed: failure === undefined, ...summary, failure }));
+  else if (failure === undefined) showPass(invocation, result);
+}
+
+function showPass({ out }: Invocation, { summary, elapsedMs }: SuiteResult): void {
+  const { seeds, virtualMs, faults, warnings, traceHash, exploration } = summary;
+  const explored = exploration?.outcomes ?? {};
+  const phases = Object.entries({
+    ...(exploration && { explored }),
+    ...(seeds > 0 && { [exploration ? 'in random seeds' : 'outcomes']: summary.outcomes }),
+  });
+  const operations = Object.keys({ ...explored, ...summary.outcomes }).sort();
+  const rows = operations.map((name) => [
+    name,
+    ...phases.map(([, outcomes]) => listOf(outcomes[name] ?? {})),
+  ]);
+  if (rows.length > 0) out.lines(plainTable(out, `operation,${phases.map(([heading]) => heading)}`, rows));
+
+  if (exploration) out.lines(describeCoverage(exploration));
+  if (seeds > 0) out.line(`Faults: ${listOf(faults) || 'none'}.`);
+  for (const warning of warnings) out.line(`Warning: ${warning}`);
+
+  const count = (number: number): string => Math.round(number).toLocaleString('en');
+  const elapsed = `${(elapsedMs / 1_000).toFixed(1)} s`;
+  if (seeds > 0) {
+    const passed = out.bold(`${count(seeds)} ${seeds === 1 ? 'seed' : 'seeds'} passed`);
+    out.line(`${passed}: ${count(virtualMs / 1_000)} s of virtual time in ${elapsed}, trace ${traceHash}.`);
+  } else if (exploration) out.line(`${out.bold('No failure was found')} in ${elapsed}.`);
+}

@@ -1,0 +1,59 @@
+import type { Call } from './call.ts';
+import { leavesOf, mapLeaves } from './values.ts';
+
+const textLengthMin = 4;
+const numberMin = 1_000;
+/** A text of this length is replaced inside longer texts too, such as a path or a header. */
+const embeddedLengthMin = 8;
+
+const isDistinctive = (value: unknown): boolean =>
+  typeof value === 'string'
+    ? value.length >= textLengthMin
+    : typeof value === 'number' && value >= numberMin;
+
+/** Translates between the random ids and tokens of a recorded run and those of its replay. */
+export class Aliases {
+  readonly #actual = new Map<unknown, unknown>();
+  readonly #recorded = new Map<unknown, unknown>();
+
+  /** Pairs the values that differ at the same place of two results of one step. */
+  learn(recorded: unknown, actual: unknown): void {
+    const byPath = new Map(leavesOf(actual).map(({ path, value }) => [path.join(), value]));
+    const present = new Set(byPath.values());
+
+    for (const { path, value } of leavesOf(recorded)) {
+      const other = byPath.get(path.join());
+      const isPair = isDistinctive(value) && isDistinctive(other) && !present.has(value);
+      if (!isPair || this.#actual.has(value) || this.#recorded.has(other)) continue;
+      this.#actual.set(value, other);
+      this.#recorded.set(other, value);
+    }
+  }
+
+  toActual<T>(value: T): T {
+    return translate(value, this.#actual);
+  }
+
+  toRecorded<T>(value: T): T {
+    return translate(value, this.#recorded);
+  }
+
+  actualCall({ operation, ...data }: Call): Call {
+    return { operation, ...this.toActual(data) };
+  }
+}
+
+function translate<T>(value: T, aliases: ReadonlyMap<unknown, unknown>): T {
+  if (aliases.size === 0) return value;
+
+  return mapLeaves(value, (leaf) => {
+    if (aliases.has(leaf)) return aliases.get(leaf);
+    if (typeof leaf !== 'string' || leaf.length <= embeddedLengthMin) return leaf;
+    let text = leaf;
+    for (const [from, to] of aliases) {
+      const mayBeEmbedded = typeof from === 'string' && from.length >= embeddedLengthMin;
+      if (mayBeEmbedded) text = text.replaceAll(from, () => String(to));
+    }
+    return text;
+  });
+}

@@ -1,0 +1,24 @@
+import { parseSetCookie } from 'cookie';
+import type { Reply } from './call.ts';
+import { parseIfJson } from './values.ts';
+
+/** The cookies that `Set-Cookie` headers give a value. */
+export function cookiesOf(headers: readonly string[]): Reply['cookies'] {
+  const cookies = headers.map((header) => parseSetCookie(header)).filter(({ value }) => value);
+  if (cookies.length === 0) return undefined;
+  return Object.fromEntries(cookies.map(({ name, value = '' }) => [name, value]));
+}
+
+/** Reads a response. A stream of events may never end, so it is closed unread. */
+export async function replyOf(response: Response): Promise<Reply> {
+  const { status, headers } = response;
+  const cookies = cookiesOf(headers.getSetCookie());
+  if (headers.get('content-type')?.startsWith('text/event-stream')) {
+    response.body?.cancel().catch(() => {});
+    return { status, cookies };
+  }
+
+  const text = await response.text();
+  const body = /^"[^"\\]*"$/.test(text) ? text.slice(1, -1) : parseIfJson(text);
+  return { status, cookies, body: text === '' ? undefined : body };
+}

@@ -1,0 +1,47 @@
+import type { Tables } from '../tables/store.ts';
+import { Aliases } from './aliases.ts';
+import type { Call, CallSource, Reply } from './call.ts';
+
+/** How many earlier and later calls of a script are tried at the same time as its next one. */
+const neighbours = 3;
+
+export interface RecordedCall {
+  readonly call: Call;
+  readonly reply: Reply;
+}
+
+/** What else the recorded calls may have taken ids from. */
+export interface RecordedContext {
+  readonly given?: unknown;
+  readonly tables?: Tables | undefined;
+}
+
+/** Repeats recorded calls in order, with the ids and tokens of the new responses. */
+export function scriptOf(recorded: readonly RecordedCall[], context: RecordedContext = {}): CallSource {
+  const operations = new Map(recorded.map(({ call: { operation } }) => [operation.name, operation]));
+
+  return {
+    operations: [...operations.values()],
+    isScript: true,
+    async propose({ history, tables, given }) {
+      const next = history.length;
+      if (next >= recorded.length) return [];
+
+      const aliases = new Aliases();
+      aliases.learn(context.given, given);
+      for (const [index, { reply }] of history.entries()) aliases.learn(recorded[index]?.reply, reply);
+      aliases.learn(generatedValues(context.tables ?? {}), tables);
+
+      const later = recorded.slice(next, next + 1 + neighbours);
+      const earlier = recorded.slice(Math.max(0, next - neighbours), next);
+      return [...later, ...earlier].map(({ call }) => aliases.actualCall(call));
+    },
+  };
+}
+
+/** Keeps the secrets that a workload may read from a table, in place of the mail that would carry them. */
+function generatedValues(tables: Tables): Tables {
+  const keep = (row: object): Record<string, unknown> =>
+    Object.fromEntries(Object.entries(row).filter(([column]) => /token|secret|otp/i.test(column)));
+  return Object.fromEntries(Object.entries(tables).map(([name, rows]) => [name, rows.map(keep)]));
+}

@@ -1,0 +1,55 @@
+/** A scalar inside JSON data. */
+export interface Leaf {
+  /** Indexes of arrays are numbers. */
+  readonly path: readonly (string | number)[];
+  readonly value: unknown;
+}
+
+export const isRecord = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' &&
+  value !== null &&
+  [Object.prototype, null].includes(Object.getPrototypeOf(value));
+
+/** Returns the object or array that a text spells, or else the text. */
+export function parseIfJson(text: string): unknown {
+  if (!/^\s*[[{]/.test(text)) return text;
+  try {
+    return JSON.parse(text);
+  } catch {
+    return text;
+  }
+}
+
+/** Looks into texts that hold JSON too, as columns often do. */
+export function leavesOf(given: unknown, path: Leaf['path'] = []): Leaf[] {
+  const value = typeof given === 'string' ? parseIfJson(given) : given;
+  if (Array.isArray(value)) return value.flatMap((item, index) => leavesOf(item, [...path, index]));
+  if (isRecord(value))
+    return Object.entries(value).flatMap(([key, item]) => leavesOf(item, [...path, key]));
+  return value === undefined ? [] : [{ path, value }];
+}
+
+/** The path without the indexes of arrays. */
+export const fieldsOf = ({ path }: Leaf): string[] => path.filter((key) => typeof key === 'string');
+
+export function mapLeaves<T>(value: T, change: (leaf: unknown) => unknown): T {
+  if (Array.isArray(value)) return value.map((item) => mapLeaves(item, change)) as T;
+  if (!isRecord(value)) return change(value) as T;
+  return Object.fromEntries(
+    Object.entries(value).map(([key, item]) => [key, mapLeaves(item, change)]),
+  ) as T;
+}
+
+/** The lower-case singular words of a name or a path: `voucherCodes` gives `voucher` and `code`. */
+export function wordsOf(name: string): string[] {
+  const words =
+    name
+      .replace(/([a-z])([A-Z])/g, '$1 $2')
+      .toLowerCase()
+      .match(/[a-z]+/g) ?? [];
+  return words.map((word) => word.replace(/ies$/, 'y').replace(/(?<=ss|x|ch)es$|(?<=..)(?<![su])s$/, ''));
+}
+
+/** Unlike `JSON.stringify`, this accepts a bigint and undefined. */
+export const jsonOf = (value: unknown): string =>
+  JSON.stringify(value, (_, item) => (typeof item === 'bigint' ? String(item) : item)) ?? '';

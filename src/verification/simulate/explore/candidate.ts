@@ -1,0 +1,83 @@
+import { type Call, type CallableOperation, outcomeOf } from '../calls/call.ts';
+import { fieldsOf, leavesOf } from '../calls/values.ts';
+import { isBookkeeping, isHandoff, isPlatformTable } from '../points.ts';
+import { clockTimer } from '../tables/platform-work.ts';
+import type { Interruption } from './checks/faults.ts';
+import { limits } from './limits.ts';
+import { hasEffect, type Observation, type PassedPoint } from './observation.ts';
+
+/** A call that has run alone in the current state. */
+export interface Candidate {
+  readonly call: Call;
+  readonly alone: Observation;
+  /** Equal for calls that take the same path through the same operation. */
+  readonly behaviour: string;
+  readonly isWriter: boolean;
+}
+
+/** The outcomes and the statements of a trial, whatever the values and the number of rounds of a loop. */
+export function pathOf({ replies, points, added, removed }: Observation): string {
+  const own = points.filter((point) => point.phase === 'after' && !isBookkeeping(point));
+  const visits = own.filter(({ visit }) => visit <= 2).map(({ label }) => label);
+  return `${replies.map(outcomeOf)} ${visits.sort()} +${Object.keys(added)} -${Object.keys(removed)}`;
+}
+
+export function candidateOf(call: Call, alone: Observation): Candidate {
+  const startsWork =
+    !call.operation.isTimer && call.operation.method !== 'GET' && alone.points.some(isHandoff);
+  const behaviour = `${call.operation.name} ${pathOf(alone)}`;
+  return { call, alone, behaviour, isWriter: hasEffect(alone) || startsWork };
+}
+
+/** "Delayed work becomes due" is one more call. */
+export function timerCall(name: string): Call {
+  const send: CallableOperation['send'] = async (_, { run }) => {
+    run.world.tell({ type: 'note', from: run.client.name, text: `${name} becomes due` });
+    await run.fire(name);
+    await run.client.sleep(limits.stallMs);
+    return { status: 200 };
+  };
+  return { operation: { name, service: '', method: '', isTimer: true, send }, input: undefined };
+}
+
+export const movesClock = ({ operation }: Call): boolean => operation.name === clockTimer;
+
+/** The application's tables and hosts at these points. */
+export const tablesAt = (points: readonly PassedPoint[]): Set<string> =>
+  new Set(points.flatMap(({ tables }) => tables.filter((table) => !isPlatformTable(table))));
+
+export const writesAny = ({ alone }: Candidate, tables: ReadonlySet<string>): boolean =>
+  alone.points.some((point) => point.kind !== 'read' && point.tables.some((table) => tables.has(table)));
+
+/** The fields of one call whose values the other has too, and whether the same user makes both. */
+export function overlapOf(one: Call, other: Call): string {
+  const values = new Set(leavesOf([other.input, other.headers]).map(({ value }) => value));
+  const shared = leavesOf([one.input, one.headers]).filter(({ value }) => values.has(value));
+  const fields = new Set(shared.map((leaf) => fieldsOf(leaf).join('.') || 'input'));
+  return `${[...fields]}${one.caller && one.caller.name === other.caller?.name ? ' caller' : ''}`;
+}
+
+/** The points between two actions of a call, at which another call can get in. */
+export function gapsOf({ points }: Observation): PassedPoint[] {
+  const lastAction = points.findLastIndex((point) => point.phase === 'after' && !isBookkeeping(point));
+  const gaps = points
+    .slice(0, Math.max(0, lastAction))
+    .filter(({ phase, isExclusive }) => phase === 'after' && !isExclusive);
+  return gaps.slice(0, limits.pointsPerCallMax);
+}
+
+/** A crash after a read leaves the same state as one before the next commit, so reads are left out. */
+export function interruptionsOf({ call, alone }: Candidate): Interruption[] {
+  const { service } = call.operation;
+  const points = alone.points.filter(({ kind }) => kind !== 'read').slice(0, limits.pointsPerCallMax);
+
+  return points.flatMap((point) => {
+    const isAfter = point.phase === 'after';
+    const isOwn = !isBookkeeping(point);
+    const faults: Interruption['fault'][] = isAfter || (isOwn && point.kind === 'commit') ? ['crash'] : [];
+    if (isAfter && isOwn && service !== '' && point.service !== service) faults.push('caller');
+    if (point.kind === 'request') faults.push(isAfter ? 'lost' : '500');
+    if (point.kind === 'commit' && !isAfter && isOwn) faults.push('rollback');
+    return faults.map((fault) => ({ call, point, fault }));
+  });
+}

@@ -1,0 +1,62 @@
+import type { Call } from '../../calls/call.ts';
+import type { CheckName } from '../../report/finding.ts';
+import { type Comparison, differenceOf, type Leniency } from '../comparison.ts';
+import type { Observation } from '../observation.ts';
+import type { State } from '../state.ts';
+
+/** Undisturbed results, each under its description. */
+export type Allowed = readonly (readonly [label: string, observation: Observation])[];
+
+export interface Violation {
+  readonly check: CheckName;
+  /** Tells distinct findings of one check apart: an operation, and perhaps tables. */
+  readonly subject: string;
+  readonly title: string;
+  readonly calls: readonly Call[];
+  readonly found: Observation;
+  readonly allowed: Allowed;
+}
+
+/** Runs trials from a state. It is run again from other states, to confirm and to shorten a finding. */
+export type Check = (state: State) => Promise<Violation | undefined>;
+
+export const nameOf = ({ operation }: Call): string =>
+  operation.isTimer ? operation.name : `\`${operation.name}\``;
+
+/** For example: after reading `vouchers` (store.ts:38). */
+export function placeOf({ struck }: Observation): string {
+  if (struck === undefined) return '';
+  const tables = struck.tables.join(', ');
+  const label = `${struck.label.slice(0, -tables.length)}\`${tables}\``;
+  return struck.site === undefined ? label : `${label} (${struck.site})`;
+}
+
+/** The tables in which a result differs from the nearest allowed one; none if it is allowed. */
+export function differingTables(
+  comparison: Comparison,
+  found: Observation,
+  allowed: Allowed,
+  leniency?: Leniency,
+  part: 'rows' | 'changes' = 'changes',
+): string[] {
+  const own = comparison[part](found, leniency);
+  const differences = allowed.map(([, other]) => differenceOf(own, comparison[part](other, leniency)));
+  const [nearest = []] = differences.sort((a, b) => a.length - b.length);
+  return [...new Set(nearest.map(({ table }) => table))].sort();
+}
+
+/** The first words of a sentence about unfinished work name that work. */
+export const workOf = (sentence: string): string =>
+  sentence.replace(/^(The|A) | (keeps|is still|has not) .*|\.$/gs, '');
+
+/** Reports background work that a trial has left failing or stuck. */
+export function unfinishedWork(
+  found: Observation,
+  calls: readonly Call[],
+  cause: string,
+): Violation | undefined {
+  const [sentence] = found.unfinished;
+  if (sentence === undefined) return undefined;
+  const title = `${sentence.slice(0, -1)} after ${cause}`;
+  return { check: 'background', subject: workOf(sentence), title, calls, found, allowed: [] };
+}

@@ -1,0 +1,195 @@
+import { type Call, isSuccess, isUnknown } from '../../calls/call.ts';
+import { isBookkeeping } from '../../points.ts';
+import { clockTimer } from '../../tables/platform-work.ts';
+import { type Comparison, differenceOf, lineOf } from '../comparison.ts';
+import { limits } from '../limits.ts';
+import { type Observation, type PassedPoint, subtract } from '../observation.ts';
+import type { State } from '../state.ts';
+import type { Disturbance, Trial } from '../trial.ts';
+import {
+  type Allowed,
+  type Check,
+  differingTables,
+  nameOf,
+  placeOf,
+  unfinishedWork,
+  type Violation,
+} from './check.ts';
+
+const lenient = { ignoresCounters: true };
+const movesMoney =
+  /^POST \S*\/(charge|pay|payment|payout|transfer|refund|capture|debit|withdrawal)s?(\?|$)/i;
+
+/** A call that is held for a moment has its usual effect, unless it tells its caller otherwise. */
+export const survivesStall =
+  (call: Call, point: PassedPoint): Check =>
+  async (state) => {
+    const { comparison } = state;
+    const alone = await state.serial(call);
+    const found = await state.observe((trial) => {
+      trial.plan(point, (process, { label }) => {
+        trial.tell(process, `stalls ${call.operation.name} for ${limits.stallMs / 1_000} s ${label}`);
+        return trial.sleep(limits.stallMs);
+      });
+      return trial.call(call);
+    });
+    if (found.struck === undefined || !found.replies.every(isSuccess)) return undefined;
+
+    const title = `${nameOf(call)} stalled ${placeOf(found)}`;
+    if (found.unfinished.length > 0) return unfinishedWork(found, [call], title);
+    if (comparison.isSame(found, alone, lenient)) return undefined;
+    return {
+      check: 'stall',
+      subject: call.operation.name,
+      title: `${title}, and its effect changed`,
+      calls: [call],
+      found,
+      allowed: [['no stall', alone]],
+    };
+  };
+
+/** A fault that interrupts a call, whose caller sends it again if it cannot tell the outcome. */
+export interface Interruption {
+  readonly call: Call;
+  readonly point: PassedPoint;
+  /** `caller` crashes the instance that got the call, while another service works for it. */
+  readonly fault: 'crash' | 'caller' | 'rollback' | 'lost' | '500';
+}
+
+const faultTexts = {
+  crash: 'crashed',
+  caller: 'crashed',
+  rollback: 'had its transaction rolled back',
+  lost: 'lost the response',
+  500: 'was refused with 500',
+} as const;
+
+/** After a fault, recovery and a retry, the tables are those of running the call once or twice. */
+export const recovers =
+  (interruption: Interruption): Check =>
+  async (state) => {
+    const { comparison } = state;
+    let first: Violation | undefined;
+    let last: Violation | undefined;
+
+    for (const waitMs of state.mode.isHasty ? [0] : limits.patienceMs) {
+      last = await interrupt(state, interruption, waitMs);
+      first ??= last;
+      if (last === undefined || last.check === 'repeated-request') return last;
+      if (last.check === 'background' || last.check === 'duplicate-effect') return last;
+    }
+    if (first === undefined || last === undefined) return undefined;
+
+    // If nothing is missing and a sweeper has dealt with the rest, the application knows of this case.
+    const rowsOf = ({ found }: Violation) => comparison.rows(found, lenient);
+    const isComplete = last.allowed
+      .slice(0, 1)
+      .every(([, once]) => subtract(comparison.rows(once, lenient), rowsOf(last), lineOf).length === 0);
+    const isSwept =
+      writeCountOf(last) > writeCountOf(first) && differenceOf(rowsOf(first), rowsOf(last)).length > 0;
+    return isComplete && isSwept ? { ...last, check: 'residue' } : first;
+  };
+
+const writesOf = (points: readonly PassedPoint[]): PassedPoint[] =>
+  points.filter((point) => point.kind === 'commit' && !isBookkeeping(point));
+
+/** How many more writes the disturbed trial had than running the call once. */
+const writeCountOf = ({ found, allowed }: Violation): number =>
+  writesOf(found.points).length - writesOf(allowed[0]?.[1].points ?? []).length;
+
+function disturbanceOf(trial: Trial, { call, fault }: Interruption): Disturbance {
+  return (process, { label }) => {
+    if (fault !== 'crash' && fault !== 'caller') {
+      trial.tell(process, `${faultTexts[fault]} ${label}`);
+      trial.run.world.forcedFailure = fault;
+      return undefined;
+    }
+
+    const victim = (fault === 'caller' && trial.run.instanceOf(call.operation.service, 0)) || process;
+    return trial.sleep(limits.crashDelayMs).then(() => {
+      trial.tell(victim, `crashes ${label}`);
+      victim.crash();
+    });
+  };
+}
+
+async function interrupt(
+  state: State,
+  interruption: Interruption,
+  waitMs: number,
+): Promise<Violation | undefined> {
+  const { comparison } = state;
+  const { call, point, fault } = interruption;
+  const found = await state.observe(async (trial) => {
+    trial.plan(point, disturbanceOf(trial, interruption));
+    const reply = await trial.call(call);
+    await trial.wait(waitMs);
+    if (isUnknown(reply)) await trial.call(call, 1);
+  });
+  if (found.struck === undefined) return undefined;
+
+  const isRetried = found.replies.length > 1;
+  const isOutside = fault === 'lost' || fault === '500';
+  const place = isOutside ? placeOf(found).replace(/^\w+/, 'in') : placeOf(found);
+  const title = `${nameOf(call)} ${faultTexts[fault]} ${place}${isRetried ? ', and was sent again' : ''}`;
+  const calls = isRetried ? [call, call] : [call];
+  if (found.unfinished.length > 0) return unfinishedWork(found, calls, title);
+
+  const once = await state.serial(call, waitMs);
+  const allowed: Allowed[number][] = [['running it once', once]];
+  if (isRetried) allowed.push(['running it twice', await state.serial(call, waitMs, [call, 1])]);
+  if (isRetried && waitMs > 0) allowed.push(['running it later', await state.serial(waitMs, call)]);
+  const violation = { subject: call.operation.name, title, calls, found, allowed };
+
+  const matches = allowed.filter(
+    (each) => differingTables(comparison, found, [each], lenient, 'rows').length === 0,
+  );
+  if (isOutside && matches.length === 0)
+    return isAbandoned(comparison, found) ? { ...violation, check: 'outside' } : undefined;
+  // A caller that was told of a failure, or that the work is pending, expects no complete effect.
+  if (!isRetried && comparison.response(call, found) !== comparison.response(call, once)) return undefined;
+
+  const requests = new Set(comparison.requests(found).map(lineOf));
+  const isComplete = ([, other]: Allowed[number]): boolean =>
+    comparison.requests(other).every((request) => requests.has(lineOf(request))) &&
+    other.timers.every((timer) => timer === clockTimer || found.timers.includes(timer));
+  if (!matches.some(isComplete)) return isOutside ? undefined : { ...violation, check: 'crash' };
+  return repeatedRequest(comparison, violation, matches);
+}
+
+/** Whether a call was refused for good, and nothing was done about the rows that it had written. */
+function isAbandoned(comparison: Comparison, found: Observation): boolean {
+  const { points, struck, replies } = found;
+  const isRefused = replies.length === 1 && !replies.some(isSuccess);
+  const laterWrites = writesOf(points.slice(points.indexOf(struck as PassedPoint)));
+  return isRefused && laterWrites.length === 0 && comparison.rows(found, lenient).length > 0;
+}
+
+/** Requests are sent at least once. A repeat fails only if it moves money, or defeats its own key. */
+function repeatedRequest(
+  comparison: Comparison,
+  violation: Omit<Violation, 'check'>,
+  matches: Allowed,
+): Violation | undefined {
+  const { found, allowed } = violation;
+  const count = comparison.requests(found).length;
+  if (matches.some(([, other]) => comparison.requests(other).length >= count)) return undefined;
+
+  const groups = [...Map.groupBy(found.outside, ({ request }) => request).values()];
+  const exceeds = (group: Observation['outside'], others: Allowed): boolean =>
+    others.every(
+      ([, { outside }]) =>
+        outside.filter(({ request }) => request === group[0]?.request).length < group.length,
+    );
+  const repeated = groups.filter((group) => group.length > 1 && exceeds(group, matches));
+  const harmful = repeated.find(
+    (group) =>
+      exceeds(group, allowed) &&
+      group.every(({ key, request }) => key !== undefined || movesMoney.test(request)),
+  );
+  const [effect] = harmful ?? repeated[0] ?? [];
+  if (effect === undefined) return undefined;
+
+  const title = `${effect.host} carried out \`${effect.request}\` twice when ${violation.title}`;
+  return { ...violation, title, check: harmful ? 'duplicate-effect' : 'repeated-request' };
+}

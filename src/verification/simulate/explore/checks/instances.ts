@@ -1,0 +1,80 @@
+import type { Call } from '../../calls/call.ts';
+import { limits } from '../limits.ts';
+import type { Observation, PassedPoint } from '../observation.ts';
+import type { SerialAction } from '../state.ts';
+import { type Check, nameOf, placeOf, type Violation } from './check.ts';
+
+const tooManyRequests = 429;
+
+/** An instance may name itself with a random id, as the holder of a lease does. */
+const looksGenerated = (value: string): boolean => /^"(?=.*\d)[\w:.-]{12,}"$/.test(value);
+
+const isThrottled = ({ replies }: Observation): boolean =>
+  replies.some(({ status }) => status === tooManyRequests);
+
+/** A cache that expires within this time is taken to be deliberate. */
+const cachePatienceMs = [0, limits.sessionMsMax];
+
+/** A call has the same result on both instances, also after `change` has run on the first. */
+export const instancesAgree =
+  (call: Call, change?: Call): Check =>
+  async (state) => {
+    const { comparison } = state;
+    const calls = change ? [call, change, call] : [call];
+    let violation: Violation | undefined;
+
+    for (const waitMs of state.mode.isHasty ? [0] : cachePatienceMs) {
+      const on = (instance: number): SerialAction[] =>
+        change ? [[call, instance], change, waitMs, [call, instance]] : [waitMs, [call, instance]];
+      const found = await state.serial(...on(1));
+      const same = await state.serial(...on(0));
+      if (change === undefined) comparison.learn(calls, found, same, looksGenerated);
+
+      const respondAlike = comparison.response(call, found, -1) === comparison.response(call, same, -1);
+      if ((respondAlike && comparison.isSame(found, same)) || [found, same].some(isThrottled))
+        return undefined;
+      const after = change ? ` after ${nameOf(change)} ran on the first` : '';
+      violation ??= {
+        check: 'instances',
+        subject: call.operation.name,
+        title: `${nameOf(call)} has another result on a second instance${after}`,
+        calls,
+        found,
+        allowed: [['all calls on one instance', same]],
+      };
+    }
+    return violation;
+  };
+
+/** A read that overlaps a change does not leave its old result in a cache. */
+export const cacheFollows =
+  (read: Call, change: Call, point: PassedPoint): Check =>
+  async (state) => {
+    const { comparison } = state;
+    let violation: Violation | undefined;
+
+    for (const waitMs of state.mode.isHasty ? [0] : cachePatienceMs) {
+      const serial = await state.serial(read, change, waitMs, read);
+      const found = await state.observe(async (trial) => {
+        trial.plan(point, async (process, { label }) => {
+          trial.tell(process, `holds ${read.operation.name} ${label}`);
+          await Promise.race([trial.send(change, 0), trial.sleep(limits.blockedMs)]);
+        });
+        await trial.call(read);
+        await trial.wait(waitMs);
+        await trial.call(read);
+      });
+
+      const isCurrent = comparison.response(read, found, -1) === comparison.response(read, serial, -1);
+      if (found.struck === undefined || isCurrent || !comparison.isSame(found, serial)) return undefined;
+      violation ??= {
+        check: 'stale',
+        subject: read.operation.name,
+        title: `${nameOf(read)} stays outdated: ${nameOf(change)} ran while it was held ${placeOf(found)}`,
+        calls: [read, change, read],
+        found,
+        allowed: [['one at a time', serial]],
+      };
+    }
+    return violation;
+  };

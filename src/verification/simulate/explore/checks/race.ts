@@ -1,0 +1,192 @@
+import { type Call, isSuccess, isUnknown } from '../../calls/call.ts';
+import { isBookkeeping, isHandoff } from '../../points.ts';
+import type { Change, Comparison } from '../comparison.ts';
+import { limits } from '../limits.ts';
+import { type Observation, type PassedPoint, subtract } from '../observation.ts';
+import type { State } from '../state.ts';
+import {
+  type Allowed,
+  type Check,
+  differingTables,
+  nameOf,
+  placeOf,
+  unfinishedWork,
+  type Violation,
+} from './check.ts';
+
+export interface Race {
+  readonly held: Call;
+  readonly other: Call;
+  readonly point: PassedPoint;
+  /** The instance that gets the other call. The held one runs on instance 0. */
+  readonly instance: number;
+  /** Whether a call that keeps the other one out is also held for longer than a lease. */
+  readonly mayStall: boolean;
+}
+
+interface SerialResults {
+  readonly heldAlone: Observation;
+  readonly otherAlone: Observation;
+  readonly heldFirst: Observation;
+  readonly otherFirst: Observation;
+}
+
+/** A call that runs while another is held leaves the tables of some serial order, or one gives way. */
+export const isSerializable =
+  (race: Race): Check =>
+  async (state) => {
+    const { held, other } = race;
+    const serial = {
+      heldAlone: await state.serial(held),
+      otherAlone: await state.serial(other),
+      heldFirst: await state.serial(held, [other, 1]),
+      otherFirst: await state.serial(other, [held, 1]),
+    };
+    const isBroken = Object.values(serial).some(
+      (each) => each.replies.some(isUnknown) || each.unfinished.length > 0,
+    );
+    if (isBroken) return undefined;
+
+    const found = await overlap(state, race, serial, 0);
+    const violation = await judge(state, race, serial, found, 0);
+    const wasLockedOut = !found.replies.every(isSuccess) && serial.heldFirst.replies.every(isSuccess);
+    if (violation !== undefined || !wasLockedOut || !race.mayStall) return violation;
+
+    const stalled = await overlap(state, race, serial, limits.leaseStallMs);
+    return judge(state, race, serial, stalled, limits.leaseStallMs);
+  };
+
+function overlap(
+  state: State,
+  race: Race,
+  { otherAlone }: SerialResults,
+  stallMs: number,
+): Promise<Observation> {
+  const { held, other, point, instance } = race;
+  const hasBackground = other.operation.isTimer || otherAlone.points.some(isHandoff);
+
+  return state.observe((trial) => {
+    trial.plan(point, async (process, { label }) => {
+      trial.tell(process, `holds ${held.operation.name} ${label}`);
+      await trial.sleep(stallMs);
+      const reply = trial.send(other, instance);
+      await (other.operation.isTimer ? reply : Promise.race([reply, trial.sleep(limits.blockedMs)]));
+      if (hasBackground) await trial.sleep(limits.blockedMs / 2);
+      trial.tell(process, `lets ${held.operation.name} go on`);
+    });
+    return trial.call(held);
+  });
+}
+
+async function judge(
+  state: State,
+  race: Race,
+  serial: SerialResults,
+  found: Observation,
+  stallMs: number,
+): Promise<Violation | undefined> {
+  if (found.struck === undefined) return undefined;
+  const { comparison } = state;
+  const { held, other } = race;
+  const calls = [held, other];
+  const duration = stallMs > 0 ? `for ${stallMs / 1_000} s ` : '';
+  const title = `${nameOf(other)} ran while ${nameOf(held)} was held ${duration}${placeOf(found)}`;
+  const orders: Allowed = [
+    ['the held call, then the other', serial.heldFirst],
+    ['the other call, then the held one', serial.otherFirst],
+  ];
+  const violation = { subject: held.operation.name, title, calls, found, allowed: orders };
+
+  // A timeout may be the hold's own doing.
+  const failed = calls.find((_, index) => found.replies[index]?.status === 500);
+  const mayHaveTimedOut = stallMs > 0 || race.point.kind === 'request';
+  if (found.replies.some(isUnknown) && (failed === undefined || mayHaveTimedOut)) return undefined;
+  if (found.unfinished.length > 0) return unfinishedWork(found, calls, title);
+
+  const heldGaveWay = gaveWay(comparison, held, found, 0, serial.heldAlone, serial.otherFirst);
+  const otherGaveWay = gaveWay(comparison, other, found, 1, serial.otherAlone, serial.heldFirst);
+  const allowed = [...orders];
+  if (otherGaveWay) allowed.push(['only the held call', serial.heldAlone]);
+  if (heldGaveWay) allowed.push(['only the other call', serial.otherAlone]);
+  if (heldGaveWay && otherGaveWay) allowed.push(['neither call', await state.serial()]);
+
+  // No lease can keep a stalled holder from sending a request.
+  const part = stallMs > 0 ? 'rows' : 'changes';
+  const hasLoser = heldGaveWay || otherGaveWay;
+  const tables = differingTables(comparison, found, allowed, { ignoresCounters: hasLoser }, part);
+  if (tables.length > 0) {
+    if (hasAdapted(comparison, race, serial, found)) return undefined;
+    if (hasLoser && hasCompensated(found, allowed)) return { ...violation, check: 'residue' };
+    return { ...violation, check: 'race', subject: `${held.operation.name} ${race.point.tables.join()}` };
+  }
+
+  if (failed !== undefined) {
+    const text = `${nameOf(failed)} responded with 500 when ${title}`;
+    return { ...violation, check: 'error', subject: failed.operation.name, title: text };
+  }
+  const respondsAs = (order: Observation, heldIndex: number): boolean =>
+    comparison.response(held, found, 0) === comparison.response(held, order, heldIndex) &&
+    comparison.response(other, found, 1) === comparison.response(other, order, 1 - heldIndex);
+  const isSerial = respondsAs(serial.heldFirst, 0) || respondsAs(serial.otherFirst, 1);
+  if (isSerial || !found.replies.every(isSuccess) || serial.heldAlone.points.some(isHandoff))
+    return undefined;
+  return { ...violation, check: 'responses', title: `${title}, and the responses fit no serial order` };
+}
+
+/** Whether a call told its caller that it did not do its usual work. */
+function gaveWay(
+  comparison: Comparison,
+  call: Call,
+  found: Observation,
+  index: number,
+  alone: Observation,
+  asSecond: Observation,
+): boolean {
+  const response = comparison.response(call, found, index);
+  if (response === comparison.response(call, alone)) return false;
+  return (
+    !isSuccess(found.replies[index] ?? { status: 0 }) || response !== comparison.response(call, asSecond, 1)
+  );
+}
+
+/**
+ * A job, a consumer or a step is a unit of its own, so another call may well come between it and its cause.
+ * It is wrong only if it then writes what it would have written anyway.
+ */
+function hasAdapted(
+  comparison: Comparison,
+  race: Race,
+  { heldAlone }: SerialResults,
+  found: Observation,
+): boolean {
+  const { points } = heldAlone;
+  const index = points.findIndex(
+    ({ label, visit }) => label === race.point.label && visit === race.point.visit,
+  );
+  if (!points.slice(0, index + 1).some(isHandoff)) return false;
+
+  const later = points.slice(index + 1).filter((point) => point.kind !== 'read' && !isBookkeeping(point));
+  const tables = new Set(
+    later.flatMap(({ service, tables }) => tables.flatMap((name) => [name, `${service}.${name}`])),
+  );
+  const cellsOf = (changes: readonly Change[], isRemoved: boolean): string[] =>
+    changes
+      .filter(({ sign, table }) => tables.has(table) && isRemoved === (sign === '-'))
+      .flatMap(({ table, cells }) => cells.map((cell) => `${table} ${cell}`));
+
+  const usual = comparison.changes(heldAlone);
+  const written = subtract(cellsOf(usual, false), cellsOf(usual, true));
+  return subtract(written, cellsOf(comparison.changes(found), false)).length > 0;
+}
+
+/** Whether a statement or a request ran that no serial order has, as when the loser undoes its work. */
+function hasCompensated(found: Observation, allowed: Allowed): boolean {
+  const actionsOf = ({ points, outside }: Observation): string[] => [
+    ...outside.map(({ request }) => request.replace(/[^/]*\d[^/]*/g, '')),
+    ...points
+      .filter((point) => point.kind === 'commit' && !isBookkeeping(point))
+      .map(({ detail = '' }) => detail.replace(/ -- .*/g, '')),
+  ];
+  const usual = new Set(allowed.flatMap(([, observation]) => actionsOf(observation)));
+  return actionsOf(found).some((action) => !usual.has(action));
+}

@@ -1,0 +1,130 @@
+import { type Call, isSuccess, isUnknown } from '../../calls/call.ts';
+import { fieldsOf, leavesOf } from '../../calls/values.ts';
+import { describeCall } from '../../report/describe.ts';
+import { limits } from '../limits.ts';
+import { hasEffect } from '../observation.ts';
+import { type Check, differingTables, nameOf, unfinishedWork } from './check.ts';
+
+/** The last of the calls gets a response that is no server error, and all their background work ends. */
+export const succeeds =
+  (call: Call, ...earlier: Call[]): Check =>
+  async (state) => {
+    const calls = [...earlier, call];
+    const found = await state.serial(...earlier, [call, earlier.length]);
+    const reply = found.replies.at(-1);
+    if (reply === undefined || !isUnknown(reply)) return unfinishedWork(found, calls, nameOf(call));
+
+    const what = reply.status === 0 ? 'got no response' : `responded with ${reply.status}`;
+    const title = `${describeCall(found.aliases.actualCall(call))} ${what}`;
+    return { check: 'error', subject: call.operation.name, title, calls, found, allowed: [] };
+  };
+
+/** A call that is declared idempotent does not change the tables each time that it is delivered. */
+export const repeatsSafely =
+  (call: Call): Check =>
+  async (state) => {
+    const allowed = [['two deliveries', await state.serial(call, call)]] as const;
+    const found = await state.serial(call, call, call);
+    const tables = differingTables(state.comparison, found, allowed, { ignoresCounters: true }, 'rows');
+    if (tables.length === 0) return undefined;
+
+    const names = tables.map((table) => table.replace(/^([^.]*)\.(.*)/, '$2 of $1')).join(' and ');
+    const title =
+      `${describeCall(call)} may be delivered twice, ` + `but each delivery changes the table ${names}`;
+    return {
+      check: 'repeat',
+      subject: call.operation.name,
+      title,
+      calls: [call, call, call],
+      found,
+      allowed,
+    };
+  };
+
+/** A duplicate of an idempotent POST that arrives after a later call does not undo that call. */
+export const ignoresLateDuplicate =
+  (call: Call, later: Call): Check =>
+  async (state) => {
+    const once = await state.serial(call, [later, 1]);
+    const found = await state.serial(call, [later, 1], call);
+    if (state.comparison.isSame(found, once, { ignoresCounters: true })) return undefined;
+
+    return {
+      check: 'late-duplicate',
+      subject: call.operation.name,
+      title: `A duplicate of ${nameOf(call)} took effect again after ${nameOf(later)}`,
+      calls: [call, later, call],
+      found,
+      allowed: [['no duplicate', once]],
+    };
+  };
+
+/** An acknowledged write is not dropped because its instance's clock is behind. */
+export const survivesClockError =
+  (first: Call, second: Call): Check =>
+  async (state) => {
+    const { comparison } = state;
+    const alone = await state.serial(first);
+    const both = await state.serial(first, [second, 1]);
+    if (comparison.isSame(alone, both) || !both.replies.every(isSuccess)) return undefined;
+
+    const found = await state.observe(async (trial) => {
+      await trial.call(first);
+      const process = trial.run.instanceOf(second.operation.service, 1);
+      if (process === undefined) return;
+      trial.tell(process, `has a wall clock that is ${limits.clockErrorMs / 1_000} s behind`);
+      process.clockErrorMs -= limits.clockErrorMs;
+      await trial.send(second, 1);
+      process.clockErrorMs += limits.clockErrorMs;
+      await trial.settle();
+    });
+    const isAcknowledged = comparison.response(second, found, 1) === comparison.response(second, both, 1);
+    if (!isAcknowledged || !comparison.isSame(found, alone)) return undefined;
+
+    return {
+      check: 'clock',
+      subject: second.operation.name,
+      title: `${nameOf(second)} was acknowledged and had no effect on an instance whose clock is behind`,
+      calls: [first, second],
+      found,
+      allowed: [['equal clocks', both]],
+    };
+  };
+
+const ownerColumn = /^(user|owner|author|creat(or|ed_?by)|customer|account|tenant)(_?id)?$/i;
+
+/** One user does not rewrite or delete, by its id, a row that another has created. */
+export const respectsOwner =
+  (call: Call): Check =>
+  async (state) => {
+    const found = await state.serial(call);
+    if (call.caller === undefined || !hasEffect(found)) return undefined;
+    const named = leavesOf(call.input).filter((leaf) =>
+      /(id|slug|code|^)$/i.test(fieldsOf(leaf).at(-1) ?? ''),
+    );
+    const given = new Set(leavesOf(call.input).map(({ value }) => value));
+
+    for (const [table, [row = {}]] of Object.entries(found.removed)) {
+      const columns = Object.keys(row);
+      const key = columns.find(
+        (name) => /^(id|slug|code)$/.test(name) && named.some(({ value }) => value === row[name]),
+      );
+      if (key === undefined || !columns.some((name) => ownerColumn.test(name))) continue;
+
+      const creation = state.history.find(({ written }) =>
+        written[table]?.some((each) => each[key] === row[key]),
+      );
+      const owner = creation?.call.caller?.name;
+      const after = found.added[table]?.find((each) => each[key] === row[key]);
+      // Anyone may advance a counter, such as that of likes.
+      const isRewritten = (name: string): boolean =>
+        after?.[name] !== row[name] && (typeof row[name] !== 'number' || given.has(after?.[name]));
+      if (owner === undefined || owner === call.caller.name || (after && !columns.some(isRewritten)))
+        continue;
+
+      const verb = after ? 'change' : 'delete';
+      const title = `${nameOf(call)} let one user ${verb} another's row of \`${table}\``;
+      return { check: 'ownership', subject: call.operation.name, title, calls: [call], found, allowed: [] };
+    }
+    return undefined;
+  };

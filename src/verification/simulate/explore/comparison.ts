@@ -1,0 +1,181 @@
+import { type Call, isSuccess, outcomeOf, type Reply } from '../calls/call.ts';
+import { fieldsOf, jsonOf, type Leaf, leavesOf } from '../calls/values.ts';
+import type { Tables } from '../tables/store.ts';
+import { type Observation, oldValueKey, subtract } from './observation.ts';
+
+export interface Leniency {
+  /** Leaves out counters of attempts and versions, which an interrupted or refused attempt may advance. */
+  readonly ignoresCounters?: boolean | undefined;
+}
+
+/** A row that was added (`+`) or removed (`-`), or an outside request (`>`), without its arbitrary values. */
+export interface Change {
+  readonly sign: '+' | '-' | '>';
+  readonly table: string;
+  readonly cells: readonly string[];
+}
+
+export const lineOf = ({ sign, table, cells }: Change): string => `${sign} ${table}  ${cells.join(' ')}`;
+
+const hourMs = 3_600_000;
+const runStartMs = Date.UTC(2030, 0, 1);
+const counter = /attempt|tries|retry|version|revision|fenc|epoch|generation|deliveries|error/i;
+const anyValue = '*';
+
+/** Compares trials, apart from the values that differ between two undisturbed runs: ids, times and chance. */
+export class Comparison {
+  /** New values in these columns are arbitrary. Values that were there before still identify rows. */
+  readonly #generated = new Set<string>();
+  /** All values in these columns are arbitrary. */
+  readonly #random = new Set<string>();
+  readonly #ignored: string[];
+  #instances: readonly string[] = [];
+
+  constructor(ignored: readonly string[]) {
+    this.#ignored = [...ignored];
+  }
+
+  prepare(known: Readonly<Record<'idColumns' | 'instances' | 'ignored', readonly string[]>>): void {
+    for (const column of known.idColumns) this.#generated.add(column);
+    this.#instances = known.instances;
+    this.#ignored.push(...known.ignored);
+  }
+
+  rows(observation: Observation, leniency: Leniency = {}): Change[] {
+    const changes = (sign: Change['sign'], tables: Tables): Change[] =>
+      Object.entries(tables)
+        .filter(([table]) => !this.#isIgnored(table, table.replace(/^[^.]*\./, '')))
+        .flatMap(([table, rows]) =>
+          rows.map((row) => ({ sign, table, cells: this.#cells(table, row, observation, leniency) })),
+        );
+    const added = changes('+', observation.added);
+    const removed = changes('-', observation.removed);
+
+    const keyOf = ({ table, cells }: Change): string => `${table} ${cells}`;
+    return [...subtract(removed, added, keyOf), ...subtract(added, removed, keyOf)];
+  }
+
+  requests(observation: Observation): Change[] {
+    return observation.outside
+      .filter(({ host }) => !this.#isIgnored(host, `https://${host}`, `http://${host}`))
+      .map(({ host, request, body }) => ({
+        sign: '>',
+        table: host,
+        cells: this.#cells(host, { request, body }, observation, { ignoresCounters: true }),
+      }));
+  }
+
+  changes(observation: Observation, leniency?: Leniency): Change[] {
+    return [...this.rows(observation, leniency), ...this.requests(observation)];
+  }
+
+  isSame(one: Observation, other: Observation, leniency?: Leniency): boolean {
+    return differenceOf(this.changes(one, leniency), this.changes(other, leniency)).length === 0;
+  }
+
+  /** The reply of this index as a text. A list may come in any order. */
+  response({ operation }: Call, observation: Observation, index = 0): string {
+    const reply = observation.replies.at(index) ?? { status: 0 };
+    const cells = isSuccess(reply) ? this.#cells(operation.name, reply.body, observation, {}) : [];
+    return [outcomeOf(reply), ...cells.sort()].join(' ');
+  }
+
+  /**
+   * Learns from two runs of the same calls which columns are arbitrary. `isEligible` limits that to some
+   * values. Returns false if the runs differ in more than values.
+   */
+  learn(
+    calls: readonly Call[],
+    one: Observation,
+    other: Observation,
+    isEligible = (_: string) => true,
+  ): boolean {
+    if (shapeOf(one) !== shapeOf(other)) return false;
+
+    for (const arbitrary of [this.#generated, this.#random]) {
+      const others = this.#columns(calls, other);
+      for (const [column, values] of this.#columns(calls, one)) {
+        const differing = subtract(values, others.get(column) ?? []);
+        if (differing.some(isEligible)) arbitrary.add(column);
+      }
+    }
+    return true;
+  }
+
+  #columns(calls: readonly Call[], observation: Observation): Map<string, string[]> {
+    const bodyOf = (reply?: Reply): unknown => (reply && isSuccess(reply) ? reply.body : undefined);
+    const leaves = [
+      ...leavesOf(observation.added),
+      ...observation.outside.flatMap(({ host, request, body }) => leavesOf({ request, body }, [host])),
+      ...calls.flatMap(({ operation }, index) =>
+        leavesOf(bodyOf(observation.replies[index]), [operation.name]),
+      ),
+    ];
+    const columns = Map.groupBy(leaves, (leaf) => fieldsOf(leaf).join('.'));
+    return new Map(
+      [...columns].map(([column, all]) => [column, all.map((leaf) => this.#mask(leaf, observation))]),
+    );
+  }
+
+  #cells(table: string, row: unknown, observation: Observation, { ignoresCounters }: Leniency): string[] {
+    return leavesOf(row, [table]).flatMap((leaf) => {
+      const [, ...fields] = fieldsOf(leaf);
+      const column = `${table}.${fields[0]}`;
+      if (this.#isIgnored(column, column.replace(/^[^.]*\./, ''))) return [];
+      const isMasked = ignoresCounters && counter.test(fields.at(-1) ?? '');
+      const value = isMasked ? anyValue : this.#mask(leaf, observation);
+      return fields.length === 0 ? value : `${fields.join('.')}=${value}`;
+    });
+  }
+
+  #mask(leaf: Leaf, { oldValues, hasSkippedTime }: Observation): string {
+    const { value } = leaf;
+    const column = fieldsOf(leaf).join('.');
+    if (this.#random.has(column)) return anyValue;
+
+    const isNew = value !== null && !oldValues.has(oldValueKey(column, value));
+    if (isNew && this.#generated.has(column)) return anyValue;
+    const timeMs = timeOf(value);
+    if (timeMs !== undefined) return hasSkippedTime ? '<now>' : describeTime(timeMs);
+    if (typeof value === 'string' && this.#instances.some((name) => value.includes(name))) return anyValue;
+    // A sum of fractions depends on the order of its terms.
+    const isFraction = typeof value === 'number' && !Number.isInteger(value);
+    return jsonOf(isFraction ? Number(value.toPrecision(12)) : value);
+  }
+
+  #isIgnored(...names: string[]): boolean {
+    return names.some((name) => this.#ignored.includes(name));
+  }
+}
+
+/** The changes that only one of the two lists has. */
+export const differenceOf = (one: readonly Change[], other: readonly Change[]): Change[] => [
+  ...subtract(one, other, lineOf),
+  ...subtract(other, one, lineOf),
+];
+
+/** The outcomes, and by how many rows each table has grown. */
+export function shapeOf({ replies, added, removed, outside }: Observation): string {
+  const growth = Object.keys({ ...added, ...removed })
+    .map((table) => [table, (added[table]?.length ?? 0) - (removed[table]?.length ?? 0)])
+    .filter(([, count]) => count !== 0);
+  return `${replies.map(outcomeOf)} ${growth.sort()} ${outside.length}`;
+}
+
+/** Reads a timestamp, or seconds or milliseconds since 1970 that are within years of the run. */
+function timeOf(value: unknown): number | undefined {
+  if (typeof value === 'string') {
+    const [, day, time] =
+      /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d(?:\.\d+)?)(?:Z|[+-][\d:]+)?$/.exec(value) ?? [];
+    return day === undefined ? undefined : Date.parse(`${day}T${time}Z`) || undefined;
+  }
+  if (typeof value !== 'number') return undefined;
+  return [value, 1_000 * value].find((ms) => Math.abs(ms - runStartMs) < 10 * 365 * 24 * hourMs);
+}
+
+/** Keeps the day, so that a subscription that was extended once differs from one extended twice. */
+function describeTime(timeMs: number): string {
+  // Few durations end near this hour, where the time that a trial takes would change the day.
+  const days = Math.floor((timeMs - runStartMs + 10.3 * hourMs) / (24 * hourMs));
+  return days <= 0 ? '<now>' : `<in ${days} d>`;
+}

@@ -1,0 +1,89 @@
+import { type Call, type CallableOperation, outcomeOf } from '../calls/call.ts';
+import { addCounts, type OutcomeCounts } from '../outcomes.ts';
+import type { UnreachedOperation } from '../report/finding.ts';
+import { type Candidate, tablesAt } from './candidate.ts';
+import type { PassedPoint } from './observation.ts';
+
+/** What an exploration has tried, and what it has learned about the operations. */
+export class Coverage {
+  readonly outcomes: OutcomeCounts = {};
+  readonly pairs = new Set<string>();
+  readonly points = new Set<string>();
+  /** The operations whose result depends on an instance's memory, so that each trial needs a fresh start. */
+  readonly usesMemory = new Set<string>();
+  /** The operations that read less when they are called again. */
+  readonly cachedReads = new Set<string>();
+  /** The behaviours that differ between undisturbed runs, each with its operation. */
+  readonly unrepeatable = new Map<string, string>();
+  /** How often each operation has left work unfinished, which is slow to find out. */
+  readonly stuckCounts = new Map<string, number>();
+  /** Counts the new behaviours. */
+  discoveries = 0;
+  readonly #visits = new Map<string, number>();
+  readonly #tables = new Map<string, Set<string>>();
+  readonly #statuses = new Map<string, number>();
+
+  /** Whether something has been asked about at most `timesMax` times, including this one. */
+  isDue(key: string, timesMax: number): boolean {
+    const visits = (this.#visits.get(key) ?? 0) + 1;
+    this.#visits.set(key, visits);
+    return visits <= timesMax;
+  }
+
+  isNew(behaviour: string): boolean {
+    const isNew = this.isDue(behaviour, 1);
+    if (isNew) this.discoveries += 1;
+    return isNew;
+  }
+
+  hasSucceeded(operation: string): boolean {
+    return this.outcomes[operation]?.ok !== undefined;
+  }
+
+  /** The tables that any call of the operation has used. */
+  tablesOf(operation: string): ReadonlySet<string> {
+    return this.#tables.get(operation) ?? new Set();
+  }
+
+  noteCall({ call, alone }: Candidate): void {
+    const { name, isTimer } = call.operation;
+    this.#tables.set(name, new Set([...this.tablesOf(name), ...tablesAt(alone.points)]));
+    if (alone.unfinished.length > 0) this.stuckCounts.set(name, (this.stuckCounts.get(name) ?? 0) + 1);
+    for (const reply of isTimer ? [] : alone.replies) {
+      addCounts(this.outcomes, { [name]: { [outcomeOf(reply)]: 1 } });
+      this.#statuses.set(`${name} ${outcomeOf(reply)}`, reply.status);
+    }
+  }
+
+  notePair(held: Call, other: Call): void {
+    this.pairs.add(`${held.operation.name} ${other.operation.name}`);
+  }
+
+  notePoint({ operation }: Call, { service, label, visit }: PassedPoint): void {
+    this.points.add(`${operation.name} ${service} ${label} ${visit}`);
+  }
+
+  unreached(operations: readonly CallableOperation[], isComplete: boolean): UnreachedOperation[] {
+    return operations
+      .filter(({ name }) => !this.hasSucceeded(name))
+      .map(({ name: operation }) => {
+        const [refusal] =
+          Object.entries(this.outcomes[operation] ?? {}).sort((a, b) => b[1] - a[1])[0] ?? [];
+        if (refusal === undefined && !isComplete)
+          return { operation, refusal: 'not called', advice: 'Allow more time.' };
+        const advice = adviceFor(this.#statuses.get(`${operation} ${refusal}`) ?? 400);
+        return { operation, refusal: refusal ?? 'no input found', advice };
+      });
+  }
+}
+
+function adviceFor(status: number): string {
+  if (status === 400)
+    return "Add examples to its schema, or return valid values from the scenario's setup.";
+  if (status === 401)
+    return "Return callers with credentials from the scenario's setup, or list its users.";
+  if (status === 403) return "Return a caller with this permission from the scenario's setup.";
+  if (status === 0 || status >= 500)
+    return 'Fix the error, or add the stand-in or the setting that it needs.';
+  return "Create what it needs in the scenario's setup, and return the ids.";
+}

@@ -1,0 +1,53 @@
+import { describeCall, describeReply, shortenIds } from '../report/describe.ts';
+import { type Evidence, findingId, type ResultLine } from '../report/finding.ts';
+import type { Violation } from './checks/check.ts';
+import { lineOf } from './comparison.ts';
+import { type Observation, subtract } from './observation.ts';
+import type { State } from './state.ts';
+
+const linesMax = 30;
+const lineLengthMax = 400;
+
+/** Puts a violation into words, with the ids of the run that its story tells. */
+export function evidenceOf(violation: Violation, { comparison, history }: State): Evidence {
+  const { check, subject, title, calls, found, allowed } = violation;
+  const { aliases } = found;
+  const changesOf = (observation: Observation): string[] => [
+    ...comparison.changes(observation).map(lineOf),
+    ...(check === 'crash' ? observation.timers.map((timer) => `due later: ${timer}`) : []),
+  ];
+
+  const linesOf = (observation: Observation, other: Observation): ResultLine[] => {
+    const changes = changesOf(observation);
+    const differing = subtract(changes, changesOf(other));
+    const common = subtract(changes, differing);
+    const responses = aliases.toActual(observation.replies).map(describeReply);
+    const lines = [
+      {
+        text: `responses: ${responses.join(', then ') || 'none'}`,
+        differs: false,
+      },
+      ...common.slice(0, linesMax).map((text) => ({ text, differs: false })),
+      ...differing.slice(0, linesMax).map((text) => ({ text, differs: true })),
+      ...(changes.length === 0 ? [{ text: 'no row changed', differs: false }] : []),
+    ];
+    return lines.map((line) => ({
+      ...line,
+      text: shortenIds(aliases.toActual(line.text)).slice(0, lineLengthMax),
+    }));
+  };
+
+  return {
+    id: findingId(check, subject),
+    check,
+    title,
+    history: history.map(
+      ({ call, reply }) =>
+        `${describeCall(aliases.actualCall(call))} → ${describeReply(aliases.toActual(reply))}`,
+    ),
+    calls: calls.map((call) => describeCall(aliases.actualCall(call))),
+    found: linesOf(found, allowed[0]?.[1] ?? found),
+    allowed: allowed.map(([label, observation]) => ({ label, lines: linesOf(observation, found) })),
+    story: found.story,
+  };
+}

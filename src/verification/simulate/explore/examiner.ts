@@ -1,0 +1,229 @@
+import { type Call, isSuccess, isUnknown } from '../calls/call.ts';
+import type { FaultKind } from '../world.ts';
+import {
+  type Candidate,
+  candidateOf,
+  gapsOf,
+  interruptionsOf,
+  movesClock,
+  overlapOf,
+  pathOf,
+  tablesAt,
+  writesAny,
+} from './candidate.ts';
+import type { Check } from './checks/check.ts';
+import { recovers, survivesStall } from './checks/faults.ts';
+import { cacheFollows, instancesAgree } from './checks/instances.ts';
+import { isSerializable } from './checks/race.ts';
+import {
+  ignoresLateDuplicate,
+  repeatsSafely,
+  respectsOwner,
+  succeeds,
+  survivesClockError,
+} from './checks/undisturbed.ts';
+import type { Coverage } from './coverage.ts';
+import type { Findings } from './findings.ts';
+import { limits } from './limits.ts';
+import type { State } from './state.ts';
+
+const kindOf = {
+  crash: 'crash',
+  caller: 'crash',
+  rollback: 'commit',
+  lost: 'external',
+  500: 'external',
+} as const;
+
+export interface ExaminerParts {
+  readonly coverage: Coverage;
+  readonly findings: Findings;
+  readonly faults: readonly FaultKind[];
+  isOver(): boolean;
+}
+
+/** Chooses the checks for the calls of one state. It skips behaviour that has been checked before. */
+export class Examiner {
+  readonly #parts: ExaminerParts;
+  readonly #coverage: Coverage;
+  readonly #restored: State;
+  readonly #fresh: State;
+
+  constructor(state: State, parts: ExaminerParts) {
+    this.#parts = parts;
+    this.#coverage = parts.coverage;
+    this.#restored = state;
+    this.#fresh = state.with({ isFresh: true });
+  }
+
+  /** Runs a call alone. Resolves to undefined if it ends in a server error or leaves work unfinished. */
+  async tryAlone(call: Call): Promise<Candidate | undefined> {
+    const coverage = this.#coverage;
+    const first = candidateOf(call, await this.#stateFor(call).serial(call));
+    coverage.noteCall(first);
+    if (first.alone.replies.some(isUnknown) || first.alone.unfinished.length > 0) {
+      await this.#run(succeeds(call), call);
+      return undefined;
+    }
+
+    if (coverage.isNew(`alone ${first.behaviour}`)) await this.#study(first);
+    await this.#run(respectsOwner(call), call);
+    return candidateOf(call, await this.#stateFor(call).serial(call));
+  }
+
+  /** Disturbs each call that writes, with faults and with each of the other calls. */
+  async examine(candidates: readonly Candidate[]): Promise<void> {
+    const coverage = this.#coverage;
+    const isUsable = ({ behaviour }: Candidate): boolean => !coverage.unrepeatable.has(behaviour);
+    const writers = candidates.filter((each) => each.isWriter && isUsable(each));
+    const unseen = writers.filter(({ behaviour }) => coverage.isNew(`faults ${behaviour}`));
+
+    for (const candidate of unseen) await this.#stall(candidate);
+    for (const writer of writers) {
+      for (const partner of candidates.filter(isUsable)) {
+        if (this.#parts.isOver()) return;
+        await this.#compareInstances(writer, partner);
+        await this.#pair(writer, partner);
+      }
+    }
+    for (const candidate of unseen) await this.#interrupt(candidate);
+  }
+
+  #stateFor(...calls: Call[]): State {
+    const needsFresh = calls.some(({ operation }) => this.#coverage.usesMemory.has(operation.name));
+    return needsFresh ? this.#fresh : this.#restored;
+  }
+
+  async #run(check: Check, ...calls: Call[]): Promise<boolean> {
+    return !this.#parts.isOver() && this.#parts.findings.run(check, this.#stateFor(...calls));
+  }
+
+  #allows(fault: FaultKind): boolean {
+    return this.#parts.faults.includes(fault);
+  }
+
+  /** Learns which of a call's values are arbitrary, and whether it depends on an instance's memory. */
+  async #study({ call, alone, behaviour }: Candidate): Promise<void> {
+    const coverage = this.#coverage;
+    const { name, method, isTimer } = call.operation;
+    const state = this.#stateFor(call);
+
+    const again = await state
+      .with({ ...state.mode, isCareful: method !== 'GET' && alone.replies.every(isSuccess) })
+      .serial(call);
+    if (again.points.length < alone.points.length && method === 'GET') coverage.cachedReads.add(name);
+    const hasDeferredWrites = tablesAt(again.points).size > tablesAt(alone.points).size;
+    if (hasDeferredWrites) state.forget();
+
+    if (!(await state.repeat([call]))) {
+      if (await this.#fresh.repeat([call])) coverage.usesMemory.add(name);
+      else return void coverage.unrepeatable.set(behaviour, name);
+    }
+    if (!isTimer) await this.#run(instancesAgree(call), call);
+  }
+
+  async #stall({ call, alone }: Candidate): Promise<void> {
+    const gaps = this.#allows('pause') ? gapsOf(alone) : [];
+    // A slow outside API may run into the application's own timeout.
+    for (const point of gaps.filter(({ kind }) => kind !== 'request')) {
+      this.#coverage.notePoint(call, point);
+      if (await this.#run(survivesStall(call, point), call)) return;
+    }
+  }
+
+  async #interrupt(candidate: Candidate): Promise<void> {
+    const { call, alone } = candidate;
+    const { name, isIdempotent, method } = call.operation;
+    const mayRepeat = isIdempotent && method !== 'GET' && alone.replies.every(isSuccess);
+    if (mayRepeat) await this.#run(repeatsSafely(call), call);
+
+    for (const interruption of interruptionsOf(candidate)) {
+      const kind = kindOf[interruption.fault];
+      const isKnown = kind !== 'external' && this.#parts.findings.has('crash', name);
+      if (isKnown || !this.#allows(kind) || this.#parts.isOver()) continue;
+      this.#coverage.notePoint(call, interruption.point);
+      await this.#run(recovers(interruption), call);
+    }
+  }
+
+  async #compareInstances(writer: Candidate, { call, alone, behaviour }: Candidate): Promise<void> {
+    const coverage = this.#coverage;
+    const { name, isTimer } = call.operation;
+    const isAffected = writesAny(writer, coverage.tablesOf(name));
+    if (isTimer || writer.call.operation.isTimer || !isAffected || !alone.replies.every(isSuccess)) return;
+    if (this.#parts.findings.has('instances', name)) return;
+    if (!coverage.isDue(`instances ${writer.behaviour} ${behaviour} ${overlapOf(call, writer.call)}`, 1))
+      return;
+
+    if (await this.#run(instancesAgree(call, writer.call), call, writer.call)) return;
+    if (!coverage.cachedReads.has(name)) return;
+    const point = (await this.#fresh.serial(call)).points.findLast(({ kind }) => kind === 'read');
+    if (point) await this.#parts.findings.run(cacheFollows(call, writer.call, point), this.#fresh);
+  }
+
+  async #pair(first: Candidate, second: Candidate): Promise<void> {
+    const coverage = this.#coverage;
+    const held = first.call;
+    const other = second.call;
+    const { name } = held.operation;
+    const isSameOperation = name === other.operation.name;
+    if (!mayConflict(first, second) || this.#parts.findings.has('stall', name)) return;
+
+    const overlap = overlapOf(held, other);
+    const kind = `${first.behaviour} | ${second.behaviour} | ${overlap}`;
+    if (second.isWriter && first !== second && coverage.isDue(`order ${kind}`, 1))
+      await this.#reorder(held, other, overlap);
+
+    // A quota shows only in the state in which one more call exhausts it, and any state may be that one.
+    const gaps = gapsOf(first.alone);
+    const state = this.#stateFor(held, other);
+    const isCostly = state.mode.isFresh || movesClock(held) || movesClock(other);
+    const samples = isCostly || !second.isWriter ? 1 : isSameOperation ? Infinity : limits.pairSamples;
+    if (gaps.length === 0 || !coverage.isDue(`pair ${kind}`, samples)) return;
+
+    const forward = await state.serial(held, [other, 1]);
+    if (await this.#run(succeeds(other, held), held, other)) return;
+    if (!second.isWriter && state.comparison.isSame(forward, first.alone)) return;
+    const backward = await state.serial(other, [held, 1]);
+    const commutes = state.comparison.isSame(forward, backward);
+    const rowCount = Math.min(3, Object.values(forward.removed).flat().length);
+    const interaction = [
+      'race',
+      name,
+      other.operation.name,
+      pathOf(forward),
+      pathOf(backward),
+      commutes,
+    ].join();
+    coverage.isNew(interaction);
+    if (!coverage.isDue(`${interaction} ${overlap} ${rowCount}`, isCostly ? 1 : 2)) return;
+
+    // Two calls in one process may also share a variable.
+    const sharesInstance = isSameOperation && first !== second && coverage.isDue(`shared ${kind}`, 1);
+    coverage.notePair(held, other);
+    for (const point of gaps.toReversed()) {
+      coverage.notePoint(held, point);
+      for (const instance of sharesInstance ? [1, 0] : [1]) {
+        const race = { held, other, point, instance, mayStall: this.#allows('pause') };
+        if (await this.#run(isSerializable(race), held, other)) return;
+      }
+    }
+  }
+
+  async #reorder(first: Call, second: Call, overlap: string): Promise<void> {
+    const { name, isIdempotent, method } = first.operation;
+    const mayArriveLate = isIdempotent && method === 'POST' && overlap !== '' && this.#allows('duplicate');
+    if (mayArriveLate) await this.#run(ignoresLateDuplicate(first, second), first, second);
+    if (name === second.operation.name && this.#allows('clock'))
+      await this.#run(survivesClockError(first, second), first, second);
+  }
+}
+
+/** Whether one of the calls writes a table that the other uses. */
+function mayConflict(first: Candidate, second: Candidate): boolean {
+  const { isTimer, method } = second.call.operation;
+  if (first.call.operation.isTimer && isTimer) return false;
+  if (!second.isWriter && (method === 'GET' || overlapOf(first.call, second.call) === '')) return false;
+
+  return writesAny(first, tablesAt(second.alone.points)) || writesAny(second, tablesAt(first.alone.points));
+}

@@ -1,0 +1,241 @@
+import { describeError, HoldfastError, must, Prng } from '../../../foundation/std/index.ts';
+import type { Call, CallSource, Step } from '../calls/call.ts';
+import { describeCall } from '../report/describe.ts';
+import { type Evidence, type Explored, findingId, isWarning } from '../report/finding.ts';
+import { endsSimulation, type Run } from '../run.ts';
+import type { FaultKind } from '../world.ts';
+import { type Candidate, movesClock, tablesAt, timerCall } from './candidate.ts';
+import { unfinishedWork } from './checks/check.ts';
+import { Comparison } from './comparison.ts';
+import { Coverage } from './coverage.ts';
+import { Examiner } from './examiner.ts';
+import { Findings } from './findings.ts';
+import { limits } from './limits.ts';
+import { Sessions } from './sessions.ts';
+import { State } from './state.ts';
+import { Walk } from './walk.ts';
+
+export interface ExplorerOptions {
+  readonly source: CallSource;
+  readonly seed: number;
+  readonly faults: readonly FaultKind[];
+  /** Tables, columns and outside hosts that are not compared. */
+  readonly ignore: readonly string[];
+  /** The id of a finding at which to stop. */
+  readonly until: string | undefined;
+  /** Starts the system without faults, and runs the scenario's setup. */
+  start(seed: number): Promise<Run>;
+  isOutOfTime(): boolean;
+  /** Whether a finding fails the simulation, as opposed to being accepted. */
+  isFailure(evidence: Evidence): boolean;
+}
+
+/**
+ * Finds bugs without an invariant, by comparing disturbed calls with undisturbed ones from the same state.
+ * It walks from the initial state, one call at a time, and examines the calls that are possible at each step.
+ */
+export class Explorer {
+  readonly #options: ExplorerOptions;
+  readonly #sessions: Sessions;
+  readonly #comparison: Comparison;
+  readonly #random: Prng;
+  readonly #coverage = new Coverage();
+  readonly #findings = new Findings();
+  /** The operations that have ended a process. They are not called again. */
+  readonly #fatal = new Set<string>();
+
+  constructor(options: ExplorerOptions) {
+    this.#options = options;
+    this.#sessions = new Sessions(options.start, options.seed);
+    this.#comparison = new Comparison(options.ignore);
+    this.#random = new Prng(options.seed);
+  }
+
+  async explore(): Promise<Explored> {
+    try {
+      if (await this.#watchIdle()) await this.#walkRepeatedly();
+    } finally {
+      await this.#sessions.close();
+    }
+
+    const coverage = this.#coverage;
+    const operations = this.#options.source.operations.filter(({ isPreparation }) => !isPreparation);
+    const isComplete = !this.#isOver();
+    const notes = [
+      ...[...this.#sessions.periodic].map(
+        (name) => `${name} changes without any call, so it was not compared.`,
+      ),
+      ...[...new Set(coverage.unrepeatable.values())].map(
+        (name) => `Some calls of ${name} differ between undisturbed runs, so they were not disturbed.`,
+      ),
+      ...this.#findings.unconfirmed.map((id) => `A suspected ${id} did not repeat from a fresh start.`),
+    ];
+    return {
+      evidence: [...this.#findings.confirmed.values()],
+      reached: operations.map(({ name }) => name).filter((name) => coverage.hasSucceeded(name)),
+      unreached: coverage.unreached(operations, isComplete),
+      outcomes: coverage.outcomes,
+      pairs: coverage.pairs.size,
+      points: coverage.points.size,
+      trials: this.#sessions.trials,
+      isComplete,
+      notes,
+    };
+  }
+
+  #isOver(): boolean {
+    const { source, until = '', isOutOfTime } = this.#options;
+    const { trials, starts } = this.#sessions;
+    const budget = limits.trialsBase + limits.trialsPerOperation * source.operations.length;
+    const isSpent = !source.isScript && trials + limits.trialsPerStart * starts > budget;
+    return isSpent || this.#findings.confirmed.has(until) || isOutOfTime();
+  }
+
+  /** Learns what the system does without any call. Resolves to false if it never comes to rest. */
+  async #watchIdle(): Promise<boolean> {
+    const sessions = this.#sessions;
+    const state = new State(sessions, this.#comparison, []);
+    const { tables } = await sessions.stateAfter([]);
+    const run = must(sessions.run, 'a running system');
+    checkIgnored(this.#options.ignore, Object.keys(tables), [...run.externals.keys()]);
+
+    const idle = await state.serial(limits.idleMs);
+    const writes = idle.points.filter(({ kind, visit }) => kind !== 'read' && visit > 1);
+    for (const name of tablesAt(writes)) sessions.periodic.add(name);
+    this.#comparison.prepare({
+      idColumns: run.stores.flatMap(({ idColumns = [] }) => idColumns),
+      instances: run.plan.programs
+        .filter(({ instance, service }) => instance !== service)
+        .map(({ instance }) => instance),
+      ignored: [...sessions.periodic],
+    });
+
+    const rests = async (from: State) => unfinishedWork(await from.serial(limits.idleMs), [], 'the start');
+    return !(await this.#findings.run(rests, state));
+  }
+
+  async #walkRepeatedly(): Promise<void> {
+    const { source, isFailure } = this.#options;
+    const coverage = this.#coverage;
+
+    for (let index = 0, idleWalks = 0; !this.#isOver(); index++) {
+      const { discoveries } = coverage;
+      const history: Step[] = [];
+      await this.#walk(index, history).catch((error: unknown) => this.#noteException(error, history));
+      idleWalks = coverage.discoveries === discoveries ? idleWalks + 1 : 0;
+
+      // With a failure to report and every operation seen, the user is better served by an early answer.
+      const hasFailed = [...this.#findings.confirmed.values()].some(
+        (each) => !isWarning(each.check) && isFailure(each),
+      );
+      const hasReachedAll = source.operations.every(({ name }) => coverage.hasSucceeded(name));
+      if (source.isScript || (hasFailed && (hasReachedAll || idleWalks > 0))) return;
+      if (index + 1 >= limits.walksMin && idleWalks >= limits.idleWalksMax * (hasReachedAll ? 1 : 2))
+        return;
+    }
+  }
+
+  async #walk(index: number, history: Step[]): Promise<void> {
+    const { source, faults } = this.#options;
+    const coverage = this.#coverage;
+    const parts = { coverage, findings: this.#findings, faults, isOver: () => this.#isOver() };
+    const writerCount = source.operations.filter(({ method }) => method !== 'GET').length;
+    const depth = Math.min(limits.depthBase + writerCount, limits.depthMax);
+    const walk = new Walk(coverage, this.#random, depth, index % 2 === 1);
+
+    while (!walk.isOver && !this.#isOver()) {
+      const { timers, ...known } = await this.#sessions.stateAfter(history);
+      const hasSucceeded = (name: string): boolean => coverage.hasSucceeded(name);
+      const proposed = await source.propose({
+        ...known,
+        walk: index,
+        history,
+        random: this.#random,
+        hasSucceeded,
+      });
+
+      const examiner = new Examiner(new State(this.#sessions, this.#comparison, [...history]), parts);
+      const calls = [...proposed, ...timers.map(timerCall)].filter(
+        ({ operation }) => operation.name === (walk.repeated ?? operation.name),
+      );
+      const candidates = await this.#tryEach(examiner, calls, history);
+      await examiner.examine(candidates);
+
+      const next = source.isScript ? proposed[0] : walk.choose(candidates);
+      if (proposed.length === 0 || this.#isOver()) return;
+      if (next)
+        history.push(
+          await this.#sessions.advance(history, next, coverage.usesMemory.has(next.operation.name)),
+        );
+    }
+  }
+
+  async #tryEach(
+    examiner: Examiner,
+    calls: readonly Call[],
+    history: readonly Step[],
+  ): Promise<Candidate[]> {
+    const coverage = this.#coverage;
+    const candidates: Candidate[] = [];
+
+    for (const call of calls) {
+      const { name, isPreparation } = call.operation;
+      const isHopeless =
+        this.#fatal.has(name) || (coverage.stuckCounts.get(name) ?? 0) >= limits.suspicionsMax;
+      if (isPreparation || isHopeless || this.#isOver()) continue;
+
+      // Clocks cannot go back, so moving them costs a fresh start.
+      if (movesClock(call)) {
+        const isCovered = candidates.some((each) => each.call.operation.isTimer && each.isWriter);
+        if (!coverage.isDue(`clock ${history.at(-1)?.call.operation.name}`, isCovered ? 1 : 3)) continue;
+      }
+      const candidate = await examiner.tryAlone(call);
+      if (candidate !== undefined) candidates.push(candidate);
+    }
+    return candidates;
+  }
+
+  /** An uncaught exception in a service ends its system, and so the walk. */
+  async #noteException(error: unknown, history: readonly Step[]): Promise<void> {
+    const { run } = this.#sessions;
+    const isFromService = await this.#sessions.close().then(
+      () => false,
+      (failure: unknown) => failure === error,
+    );
+    const call = run?.lastCall;
+    if (run === undefined || call === undefined || !isFromService || endsSimulation(error)) throw error;
+
+    const { name } = call.operation;
+    const id = findingId('exception', name);
+    this.#fatal.add(name);
+    this.#findings.confirmed.set(id, {
+      id,
+      check: 'exception',
+      title: `A process ended after \`${name}\`: ${describeError(error)}`,
+      history: history.map((step) => describeCall(step.call)),
+      calls: [describeCall(call)],
+      found: [],
+      allowed: [],
+      story: run.world.story,
+    });
+  }
+}
+
+function checkIgnored(
+  ignored: readonly string[],
+  tables: readonly string[],
+  origins: readonly string[],
+): void {
+  const names = [
+    ...tables.flatMap((table) => [table, table.replace(/^[^.]*\./, '')]),
+    ...origins.flatMap((origin) => [origin, new URL(origin).host]),
+  ];
+  const unknown = ignored.find(
+    (entry) => !names.includes(entry) && !names.includes(entry.replace(/\.[^.]*$/, '')),
+  );
+  if (unknown === undefined) return;
+  const text =
+    `ignore names ${unknown}, which is no table or outside host. ` +
+    `The tables are: ${tables.join(', ')}.`;
+  throw new HoldfastError('invalid_argument', text);
+}

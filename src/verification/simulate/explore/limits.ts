@@ -1,0 +1,44 @@
+/** Bounds of exploration. Times are virtual. */
+export const limits = {
+  /** The budget, in trials. A fresh start of the system counts as `trialsPerStart`. */
+  trialsBase: 1_500,
+  trialsPerOperation: 450,
+  trialsPerStart: 12,
+  walksMin: 4,
+  /** Exploration ends after this many walks in a row that met no new behaviour. */
+  idleWalksMax: 3,
+  /** The calls of a walk: this many, and one more for each operation that may write. */
+  depthBase: 6,
+  depthMax: 30,
+  /** How often a walk may repeat one operation to reach a quota. */
+  burstMax: 10,
+  /** How many pairs of calls of the same kind are run in both orders, to see if they behave differently. */
+  pairSamples: 4,
+  pointsPerCallMax: 40,
+  /** How often undisturbed trials are repeated before a difference from them counts. */
+  studyRuns: 8,
+  /** How often a suspicion that a fresh start did not confirm is followed up. */
+  suspicionsMax: 3,
+  shrinkRunsMax: 30,
+
+  /** A running system is replaced after this, because its rows expire and its finished timers add up. */
+  sessionMsMax: 60_000,
+  /** Tables that change while the system idles for this long are not compared. */
+  idleMs: 12_000,
+  /** A trial ends when no work is pending and nothing has been written for this long. */
+  quietMs: 30,
+  /** The same, when it is not yet known whether the application defers writes with timers of its own. */
+  carefulQuietMs: 2_500,
+  settleMsMax: 60_000,
+  callMsMax: 40_000,
+  /** How long a held call waits for the other one, which may need a lock that the held one has. */
+  blockedMs: 400,
+  /** Longer than workers take to poll, and shorter than a transaction may idle. */
+  stallMs: 1_200,
+  /** Lets a response that was already sent leave the process before it crashes. */
+  crashDelayMs: 10,
+  leaseStallMs: 9_000,
+  clockErrorMs: 5_000,
+  /** How long leases, caches and sweepers get to put things right, in turn. */
+  patienceMs: [0, 35_000, 50 * 60_000],
+} as const;

@@ -1,0 +1,94 @@
+import type { Aliases } from '../calls/aliases.ts';
+import type { Reply } from '../calls/call.ts';
+import { fieldsOf, jsonOf, leavesOf, parseIfJson } from '../calls/values.ts';
+import type { ReceivedRequest } from '../externals.ts';
+import type { FaultPoint } from '../points.ts';
+import type { Row, Tables } from '../tables/store.ts';
+import type { StoryEvent } from '../world.ts';
+
+/** A point that a trial passed. Its label and visit find it again in another trial. */
+export interface PassedPoint extends FaultPoint {
+  readonly label: string;
+  readonly visit: number;
+  readonly service: string;
+}
+
+/** A request that an outside API has carried out. */
+export interface OutsideEffect {
+  readonly host: string;
+  readonly request: string;
+  readonly body: unknown;
+  /** What lets the API recognize a repeat. */
+  readonly key: string | undefined;
+}
+
+/** What a trial did. */
+export interface Observation {
+  /** In the order in which the calls were sent. */
+  readonly replies: readonly Reply[];
+  readonly points: readonly PassedPoint[];
+  /** The point that was disturbed, if the trial reached it. */
+  readonly struck: PassedPoint | undefined;
+  /** A changed row is in both. */
+  readonly added: Tables;
+  readonly removed: Tables;
+  readonly outside: readonly OutsideEffect[];
+  /** The texts that the tables had before, and their other values as `<column>=<value>`. */
+  readonly oldValues: ReadonlySet<string>;
+  readonly unfinished: readonly string[];
+  readonly timers: readonly string[];
+  readonly hasSkippedTime: boolean;
+  readonly story: readonly StoryEvent[];
+  /** The story has the ids of its own run, and the other fields those of the recorded calls. */
+  readonly aliases: Aliases;
+}
+
+export const hasEffect = ({ added, removed, outside }: Observation): boolean =>
+  Object.keys(added).length + Object.keys(removed).length + outside.length > 0;
+
+/** The items of `all` that are left when each of `others` has taken one equal item away. */
+export function subtract<T>(
+  all: readonly T[],
+  others: readonly T[],
+  keyOf: (item: T) => string = String,
+): T[] {
+  const available = Map.groupBy(others, keyOf);
+  return all.filter((item) => available.get(keyOf(item))?.pop() === undefined);
+}
+
+/** The rows that `tables` has and `others` lacks. */
+export function rowsOnlyIn(tables: Tables, others: Tables): Tables {
+  const entries = Object.entries(tables).map(([name, rows]): [string, Row[]] => [
+    name,
+    subtract(rows, others[name] ?? [], JSON.stringify),
+  ]);
+  return Object.fromEntries(entries.filter(([, rows]) => rows.length > 0));
+}
+
+export const oldValueKey = (column: string, value: unknown): string =>
+  typeof value === 'string' ? value : `${column}=${value}`;
+
+export const oldValuesOf = (tables: Tables): Set<string> =>
+  new Set(leavesOf(tables).map((leaf) => oldValueKey(fieldsOf(leaf).join('.'), leaf.value)));
+
+const keyName = /idempot|dedup|(^|[-_])(reference|key)$|request[-_]?id/i;
+
+/** Leaves out reads, and the repeats that an API would recognize. */
+export function effectsOf(host: string, requests: readonly ReceivedRequest[]): OutsideEffect[] {
+  const effects = new Map<unknown, OutsideEffect>();
+  for (const [index, { method, path, headers, body: text }] of requests.entries()) {
+    if (method === 'GET' || method === 'HEAD') continue;
+    const isForm = headers['content-type']?.includes('x-www-form-urlencoded');
+    const body = isForm ? Object.fromEntries(new URLSearchParams(text)) : parseIfJson(text);
+    const request = `${method} ${path}`;
+
+    const inHeader = Object.entries(headers).find(([name]) => /idempot|dedup/.test(name))?.[1];
+    const hasKeyField = leavesOf(body).some((leaf) => keyName.test(fieldsOf(leaf).at(-1) ?? ''));
+    const key = inHeader ?? (hasKeyField ? jsonOf(body) : undefined);
+    // The last PUT or DELETE of a resource decides its state.
+    const replaces = method === 'PUT' || method === 'DELETE';
+    const identity = replaces ? path : key === undefined ? index : `${request} ${key}`;
+    if (replaces || !effects.has(identity)) effects.set(identity, { host, request, body, key });
+  }
+  return [...effects.values()];
+}

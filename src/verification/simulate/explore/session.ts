@@ -1,0 +1,137 @@
+import { Aliases } from '../calls/aliases.ts';
+import type { Call, Step } from '../calls/call.ts';
+import type { Run } from '../run.ts';
+import type { Tables } from '../tables/store.ts';
+import { limits } from './limits.ts';
+import { effectsOf, type Observation, oldValuesOf, rowsOnlyIn } from './observation.ts';
+import { Trial, type TrialSettings } from './trial.ts';
+
+export type TrialScript = (trial: Trial) => Promise<unknown>;
+
+/** What a system has before its first call. */
+export interface InitialState {
+  readonly given: unknown;
+  readonly tables: Tables;
+}
+
+/** What is known of the application's timing. All sessions share it. */
+export interface Timing extends Pick<TrialSettings, 'isNoise'> {
+  quietMs: number;
+}
+
+/** One running system that has been through some steps. Its methods run in the client's process. */
+export class Session {
+  readonly run: Run;
+  readonly aliases = new Aliases();
+  readonly history: Step[] = [];
+  /** Whether nothing but the history has run, so that memory too is as the history left it. */
+  isPristine = true;
+  readonly #timing: Timing;
+  #tables: Tables = {};
+  #oldValues: ReadonlySet<string> = new Set();
+  #restorers: (() => Promise<boolean>)[] | undefined;
+  #isDirty = false;
+  /** The time that trials have taken, by the wall clock. */
+  #agedMs = 0;
+
+  constructor(run: Run, timing: Timing) {
+    this.run = run;
+    this.#timing = timing;
+  }
+
+  /** The rows after the history, with the recorded ids. */
+  get tables(): Tables {
+    return this.aliases.toRecorded(this.#tables);
+  }
+
+  async begin(recorded: InitialState | undefined): Promise<InitialState> {
+    await this.#play((trial) => trial.settle(), false);
+    this.#tables = await this.run.snapshot();
+    const actual = { given: this.run.simulated.given, tables: this.#tables };
+    this.aliases.learn(recorded, actual);
+    return recorded ?? actual;
+  }
+
+  /** Makes a call part of the history. `recorded` is its result in an earlier session. */
+  async advance(call: Call, recorded?: Step): Promise<Step> {
+    const { replies, outside } = await this.#play((trial) => trial.call(call), false);
+    const tables = await this.run.snapshot();
+    const written = { ...rowsOnlyIn(tables, this.#tables), outside: outside.map(({ body }) => ({ body })) };
+    const result = { reply: replies[0] ?? { status: 0 }, written };
+    this.#tables = tables;
+    this.#restorers = undefined;
+
+    if (recorded) this.aliases.learn({ reply: recorded.reply, written: recorded.written }, result);
+    const step = recorded ?? { call, ...this.aliases.toRecorded(result) };
+    this.history.push(step);
+    return step;
+  }
+
+  /** Brings back the tables after the history. Resolves to false if the session must be replaced. */
+  async rewind(): Promise<boolean> {
+    if (this.#agedMs > limits.sessionMsMax) return false;
+    for (const restore of this.#isDirty ? (this.#restorers ?? []) : [])
+      if (!(await restore())) return false;
+    this.#isDirty = false;
+    return true;
+  }
+
+  async observe(script: TrialScript, isCareful: boolean): Promise<Observation> {
+    const { run, aliases } = this;
+    await this.#checkpoint();
+    const startMs = Date.now();
+    const { epochMs } = run.world.universe;
+    const { writeCount } = run.world;
+    this.isPristine = false;
+
+    const { trial, replies, outside } = await this.#play(script, isCareful);
+    this.#isDirty = run.world.writeCount !== writeCount || trial.points.length > 0;
+    const tables = this.#isDirty ? await run.snapshot() : this.#tables;
+    const timers = await run.timers();
+    const hasSkippedTime = run.world.universe.epochMs !== epochMs;
+    this.#agedMs += hasSkippedTime ? Infinity : Date.now() - startMs;
+
+    const added = rowsOnlyIn(tables, this.#tables);
+    const removed = rowsOnlyIn(this.#tables, tables);
+    return {
+      ...aliases.toRecorded({ replies, added, removed, outside }),
+      points: trial.points,
+      struck: trial.struck,
+      unfinished: trial.unfinished,
+      oldValues: this.#oldValues,
+      story: [...run.world.story],
+      timers,
+      hasSkippedTime,
+      aliases,
+    };
+  }
+
+  async #checkpoint(): Promise<void> {
+    if (this.#restorers !== undefined) return;
+    this.#restorers = [];
+    for (const store of this.run.stores) this.#restorers.push(await store.checkpoint());
+    this.#oldValues = oldValuesOf(this.tables);
+  }
+
+  async #play(
+    script: TrialScript,
+    isCareful: boolean,
+  ): Promise<Pick<Observation, 'replies' | 'outside'> & { readonly trial: Trial }> {
+    const { run, aliases } = this;
+    const timing = this.#timing;
+    run.world.story.length = 0;
+    for (const server of run.externals.values()) server.accepted.length = 0;
+
+    const quietMs = Math.max(timing.quietMs, isCareful ? limits.carefulQuietMs : 0);
+    const trial = new Trial(run, { aliases, quietMs, isNoise: timing.isNoise });
+    await script(trial);
+    const replies = await Promise.all(trial.replies);
+    run.world.onPoint = undefined;
+    timing.quietMs = Math.max(timing.quietMs, Math.min(2 * trial.deferredMs, limits.carefulQuietMs));
+
+    const outside = [...run.externals].flatMap(([origin, { accepted }]) =>
+      effectsOf(new URL(origin).host, accepted),
+    );
+    return { trial, replies, outside };
+  }
+}

@@ -1,0 +1,96 @@
+import { crc32 } from 'node:zlib';
+import type { Call, Step } from '../calls/call.ts';
+import { isPlatformTable } from '../points.ts';
+import type { Run } from '../run.ts';
+import type { Tables } from '../tables/store.ts';
+import { limits } from './limits.ts';
+import type { Observation } from './observation.ts';
+import { type InitialState, Session, type Timing, type TrialScript } from './session.ts';
+
+export interface TrialMode {
+  /** Starts the system anew and replays the history, which resets memory and pending events too. */
+  readonly isFresh?: boolean | undefined;
+  /** Waits for deferred writes, and finds the source line of each point. */
+  readonly isCareful?: boolean | undefined;
+  /** Checks do not wait for leases, caches and sweepers. */
+  readonly isHasty?: boolean | undefined;
+}
+
+/** Provides a system in the state after any history: by restoring its tables, or else by starting anew. */
+export class Sessions {
+  trials = 0;
+  starts = 0;
+  /** The tables and hosts that the application writes to without being called. */
+  readonly periodic = new Set<string>();
+  readonly #start: (seed: number) => Promise<Run>;
+  readonly #seed: number;
+  readonly #timing: Timing = {
+    quietMs: limits.quietMs,
+    isNoise: ({ tables }) =>
+      tables.some((table) => this.periodic.has(table)) &&
+      tables.every((table) => this.periodic.has(table) || isPlatformTable(table)),
+  };
+  #initial: InitialState | undefined;
+  #current: Session | undefined;
+
+  constructor(start: (seed: number) => Promise<Run>, seed: number) {
+    this.#start = start;
+    this.#seed = seed;
+  }
+
+  /** The system that runs at present. */
+  get run(): Run | undefined {
+    return this.#current?.run;
+  }
+
+  async observe(history: readonly Step[], script: TrialScript, mode: TrialMode = {}): Promise<Observation> {
+    const { isFresh = false, isCareful = false } = mode;
+    const session = await this.#sessionAfter(history, isFresh);
+    this.trials += 1;
+    session.run.world.needsSites = isCareful;
+    return session.run.inClient('A trial', () => session.observe(script, isCareful));
+  }
+
+  async advance(history: readonly Step[], call: Call, isFresh: boolean): Promise<Step> {
+    const session = await this.#sessionAfter(history, isFresh);
+    return session.run.inClient('A call', () => session.advance(call));
+  }
+
+  async stateAfter(
+    history: readonly Step[],
+  ): Promise<{ given: unknown; tables: Tables; timers: string[] }> {
+    const { run, tables } = await this.#sessionAfter(history, false);
+    return {
+      given: this.#initial?.given,
+      tables,
+      timers: await run.inClient('A query', () => run.timers()),
+    };
+  }
+
+  async close(): Promise<void> {
+    const session = this.#current;
+    this.#current = undefined;
+    await session?.run.close();
+  }
+
+  async #sessionAfter(history: readonly Step[], isFresh: boolean): Promise<Session> {
+    const current = this.#current;
+    const isThere =
+      current?.history.length === history.length &&
+      current.history.every((step, index) => step === history[index]);
+    if (isThere && current.isPristine) return current;
+    if (isThere && !isFresh && (await current.run.inClient('A restore', () => current.rewind())))
+      return current;
+
+    await this.close();
+    // With a seed of its own, a session never draws an id that the history has recorded for something else.
+    const run = await this.#start(crc32(`${this.#seed} ${this.starts++}`));
+    const session = new Session(run, this.#timing);
+    this.#current = session;
+    await run.inClient('The replay of earlier calls', async () => {
+      this.#initial = await session.begin(this.#initial);
+      for (const step of history) await session.advance(step.call, step);
+    });
+    return session;
+  }
+}

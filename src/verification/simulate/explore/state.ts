@@ -1,0 +1,92 @@
+import type { Call, Step } from '../calls/call.ts';
+import { jsonOf } from '../calls/values.ts';
+import type { Comparison } from './comparison.ts';
+import { limits } from './limits.ts';
+import type { Observation } from './observation.ts';
+import type { TrialScript } from './session.ts';
+import type { Sessions, TrialMode } from './sessions.ts';
+import type { Trial } from './trial.ts';
+
+/** A call on the first instance, a call on the instance of a number, or a wait in milliseconds. */
+export type SerialAction = Call | readonly [call: Call, instance: number] | number;
+
+const placed = (action: Exclude<SerialAction, number>): readonly [Call, number] =>
+  'operation' in action ? [action, 0] : action;
+
+async function perform(trial: Trial, actions: readonly SerialAction[]): Promise<void> {
+  for (const action of actions)
+    await (typeof action === 'number' ? trial.wait(action) : trial.call(...placed(action)));
+}
+
+/** The system after a history of calls. Every trial begins in this state. */
+export class State {
+  readonly history: readonly Step[];
+  readonly comparison: Comparison;
+  readonly mode: TrialMode;
+  readonly #sessions: Sessions;
+  readonly #serial = new Map<string, { actions: readonly SerialAction[]; observation: Observation }>();
+
+  constructor(sessions: Sessions, comparison: Comparison, history: readonly Step[], mode: TrialMode = {}) {
+    this.#sessions = sessions;
+    this.comparison = comparison;
+    this.history = history;
+    this.mode = mode;
+  }
+
+  /** Returns a state that remembers no trials. */
+  with(mode: TrialMode, history: readonly Step[] = this.history): State {
+    return new State(this.#sessions, this.comparison, history, mode);
+  }
+
+  /** Drops the remembered results, which were taken too early. */
+  forget(): void {
+    this.#serial.clear();
+  }
+
+  observe(script: TrialScript): Promise<Observation> {
+    return this.#sessions.observe(this.history, script, this.mode);
+  }
+
+  /** Runs calls one at a time, undisturbed. The result is remembered. */
+  async serial(...given: SerialAction[]): Promise<Observation> {
+    const actions = given.filter((action) => action !== 0);
+    const key = jsonOf(
+      actions.map((action) => {
+        if (typeof action === 'number') return action;
+        const [call, instance] = placed(action);
+        return { ...call, operation: call.operation.name, instance };
+      }),
+    );
+
+    const observation =
+      this.#serial.get(key)?.observation ?? (await this.observe((trial) => perform(trial, actions)));
+    this.#serial.set(key, { actions, observation });
+    return observation;
+  }
+
+  /** Runs calls again, later and with other ids, and learns what differs. Resolves to whether they repeat. */
+  async repeat(actions: readonly SerialAction[], round = 0): Promise<boolean> {
+    const first = await this.serial(...actions);
+    const again = await this.observe(async (trial) => {
+      if (round === 0) await trial.sleep(limits.stallMs);
+      await trial.run.skipIds(100 + round);
+      await perform(trial, actions);
+    });
+
+    const calls = actions.flatMap((action) => (typeof action === 'number' ? [] : placed(action)[0]));
+    return this.comparison.learn(calls, first, again) && this.comparison.isSame(first, again);
+  }
+
+  /** Repeats the undisturbed trials so far. Resolves to whether they can serve as a specification. */
+  async study(): Promise<boolean> {
+    for (const { actions, observation } of [...this.#serial.values()]) {
+      const waits = actions.some((action) => typeof action === 'number');
+      if (actions.length === 0 || waits) continue;
+      const isCostly = this.mode.isFresh || observation.hasSkippedTime;
+      for (let round = 0; round < (isCostly ? 2 : limits.studyRuns); round++) {
+        if (!(await this.repeat(actions, round))) return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,127 @@
+import type { VirtualProcess } from '../../virtual-node/index.ts';
+import type { Aliases } from '../calls/aliases.ts';
+import type { Call, Reply } from '../calls/call.ts';
+import { describePoint, type FaultPoint, isBookkeeping } from '../points.ts';
+import type { Run } from '../run.ts';
+import { limits } from './limits.ts';
+import type { PassedPoint } from './observation.ts';
+
+/** What happens at a point. The work there goes on when the promise resolves. */
+export type Disturbance = (process: VirtualProcess, point: PassedPoint) => Promise<void> | undefined;
+
+export interface TrialSettings {
+  readonly aliases: Aliases;
+  readonly quietMs: number;
+  /** Whether a point belongs to periodic work, not to the calls. */
+  isNoise(point: FaultPoint): boolean;
+}
+
+/** Sends calls to a running system, and disturbs one point. It runs in the client's simulated process. */
+export class Trial {
+  readonly run: Run;
+  readonly points: PassedPoint[] = [];
+  readonly replies: Promise<Reply>[] = [];
+  struck: PassedPoint | undefined;
+  unfinished: readonly string[] = [];
+  /** The longest time that the system seemed idle before it went on writing. */
+  deferredMs = 0;
+  readonly #settings: TrialSettings;
+  readonly #visits = new Map<string, number>();
+  #planned: { readonly at: PassedPoint; readonly disturb: Disturbance } | undefined;
+  #holding: Promise<void> | undefined;
+  #activeMs = 0;
+  #isIdle = false;
+
+  constructor(run: Run, settings: TrialSettings) {
+    this.run = run;
+    this.#settings = settings;
+    run.world.onPoint = (process, point) => this.#pass(process, point);
+  }
+
+  /** Disturbs the next call at a point that it passed when it ran alone. */
+  plan(at: PassedPoint, disturb: Disturbance): void {
+    this.#visits.clear();
+    this.#planned = { at, disturb };
+  }
+
+  /** Sends a call to the instance of this number, from 0. */
+  send(call: Call, instance: number): Promise<Reply> {
+    const sending = this.run.send(this.#settings.aliases.actualCall(call), instance);
+    const reply = Promise.race([sending, this.sleep(limits.callMsMax).then(() => ({ status: 0 }))]);
+    this.replies.push(reply);
+    return reply;
+  }
+
+  /** Sends a call, and waits for all the work that it causes. */
+  async call(call: Call, instance = 0): Promise<Reply> {
+    const reply = await this.send(call, instance);
+    await this.settle();
+    this.#planned = undefined;
+    return reply;
+  }
+
+  sleep(delayMs: number): Promise<void> {
+    return this.run.client.sleep(delayMs);
+  }
+
+  /** Lets time pass. Most of a long time is skipped, because idle services are costly to run. */
+  async wait(delayMs: number): Promise<void> {
+    if (delayMs === 0) return;
+    const isLong = delayMs > limits.sessionMsMax;
+    if (isLong) this.run.simulated.skip(delayMs);
+    await this.sleep(isLong ? limits.carefulQuietMs : delayMs);
+    await this.settle();
+  }
+
+  /** Adds a disturbance to the story. */
+  tell({ name }: VirtualProcess, text: string): void {
+    this.run.world.tell({ type: 'fault', from: name, text });
+  }
+
+  async settle(): Promise<void> {
+    const { world } = this.run;
+    const endMs = world.nowMs + limits.settleMsMax;
+    this.#activeMs = world.nowMs;
+
+    for (let pauseMs: number = limits.quietMs; ; pauseMs = Math.min(1.5 * pauseMs, 1_000)) {
+      await this.sleep(pauseMs);
+      await this.#holding;
+      await Promise.all(this.replies);
+      this.unfinished = await this.run.unfinished();
+
+      this.#isIdle = this.unfinished.length === 0 && world.restarting.size === 0 && !this.#holding;
+      const isQuiet = world.nowMs - this.#activeMs >= this.#settings.quietMs - 1;
+      if ((this.#isIdle && isQuiet) || world.nowMs >= endMs) break;
+    }
+    this.#isIdle = false;
+  }
+
+  #pass(process: VirtualProcess, point: FaultPoint): Promise<void> | undefined {
+    if (this.#settings.isNoise(point)) return undefined;
+    const { world, client } = this.run;
+    if (point.kind !== 'read') {
+      if (this.#isIdle && !this.struck && point.phase === 'before' && !isBookkeeping(point))
+        this.deferredMs = Math.max(this.deferredMs, world.nowMs - this.#activeMs);
+      this.#activeMs = world.nowMs;
+    }
+
+    const service = this.run.serviceOf(process);
+    const label = describePoint(point);
+    const visit = (this.#visits.get(`${service} ${label}`) ?? 0) + 1;
+    this.#visits.set(`${service} ${label}`, visit);
+    const passed = { ...point, service, label, visit };
+    this.points.push(passed);
+
+    const { at, disturb } = this.#planned ?? {};
+    if (at?.label !== label || at.service !== service || at.visit !== visit) return undefined;
+    this.#planned = undefined;
+    this.struck = passed;
+    client.run(() => {
+      this.#holding = disturb?.(process, passed)?.then(() => {
+        this.#holding = undefined;
+        this.#activeMs = world.nowMs;
+      });
+    });
+    return this.#holding;
+  }
+}

@@ -1,0 +1,93 @@
+import { describeError } from '../../../foundation/std/index.ts';
+import { describePoint } from '../points.ts';
+import { type Evidence, type Explored, findingId } from '../report/finding.ts';
+import type { Played } from '../seeds/play.ts';
+import type { World } from '../world.ts';
+import type { ExplorerOptions } from './explorer.ts';
+import { limits } from './limits.ts';
+
+type Fault = 'crash' | 'pause';
+
+/** Plays a scenario without random faults. `prepare` runs before its workload. */
+type PlayScenario = (prepare: (world: World) => void) => Promise<Played>;
+
+/** Plays a scenario once for each of its points with a crash there, and once with a stall. */
+export async function exploreWithInvariant(
+  play: PlayScenario,
+  { faults, until = '', isOutOfTime }: Pick<ExplorerOptions, 'faults' | 'until' | 'isOutOfTime'>,
+): Promise<Explored> {
+  const evidence = new Map<string, Evidence>();
+  const note = ({ run, failure }: Played, cause: string): void => {
+    if (failure === undefined) return;
+    const reason = describeError(failure.error);
+    // The same assertion may name other ids each time.
+    const id = findingId(
+      'invariant',
+      reason
+        .split('\n', 1)
+        .join()
+        .replace(/\S*\d\S*/g, '')
+        .slice(0, 60),
+    );
+    const { story } = run.world;
+    const title = `${cause}: ${reason}`;
+    if (!evidence.has(id))
+      evidence.set(id, {
+        id,
+        check: 'invariant',
+        title,
+        history: [],
+        calls: [],
+        found: [],
+        allowed: [],
+        story,
+      });
+  };
+
+  let pointCount = 0;
+  const undisturbed = await play((world) => {
+    world.onPoint = () => void pointCount++;
+  });
+  note(undisturbed, 'Without any fault');
+
+  const kinds = (['crash', 'pause'] as const).filter((kind) => faults.includes(kind));
+  const mayGoOn = (): boolean =>
+    kinds.length > 0 && !undisturbed.failure && !evidence.has(until) && !isOutOfTime();
+  let points = 0;
+  for (; points < pointCount && mayGoOn(); points++) {
+    for (const kind of kinds) {
+      const played = await play((world) => strike(world, points, kind));
+      const event = played.run.world.story.find(({ type }) => type === 'fault');
+      note(played, event ? `${event.from} ${event.text}` : 'Without any fault');
+    }
+  }
+
+  const outcomes = undisturbed.run.outcomes.counts;
+  return {
+    evidence: [...evidence.values()],
+    reached: Object.keys(outcomes).filter((name) => outcomes[name]?.ok),
+    unreached: [],
+    outcomes,
+    pairs: 0,
+    points,
+    trials: 1 + points * kinds.length,
+    isComplete: points === pointCount || kinds.length === 0,
+    notes: [],
+  };
+}
+
+/** The same seed passes the same points in the same order, up to the first fault. */
+function strike(world: World, index: number, kind: Fault): void {
+  let passed = 0;
+  world.needsSites = true;
+  world.onPoint = (process, point) => {
+    if (passed++ !== index) return;
+    const action = kind === 'crash' ? 'crashes' : `stalls for ${limits.leaseStallMs / 1_000} s`;
+    const site = point.site ? ` (${point.site})` : '';
+    world.tell({ type: 'fault', from: process.name, text: `${action} ${describePoint(point)}${site}` });
+
+    if (kind === 'crash') return void process.crash();
+    process.pausedUntilMs = world.nowMs + limits.leaseStallMs;
+    return void world.busy(limits.leaseStallMs);
+  };
+}

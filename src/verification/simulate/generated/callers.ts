@@ -1,0 +1,54 @@
+import { type Caller, isSuccess, type Situation, type Step } from '../calls/call.ts';
+import { fieldsOf, leavesOf } from '../calls/values.ts';
+import type { ScenarioSettings } from '../scenario.ts';
+
+const sessionField =
+  /^((access|auth|session|id|api|bearer)_?)?token$|^(jwt|bearer|session(_?id)?|sid|api_?key)$/i;
+const issuing = /(sign|log).?(in|up)|regist|session|auth|token|key|user|account/i;
+const otherPurpose = /invit|reset|forgot|verif|share/i;
+const tokenLengthMin = 8;
+
+/** A service that trusts its gateway takes these as users. Any other sees anonymous requests. */
+const strangers: readonly Caller[] = [{ name: 'ada' }, { name: 'bob' }, { name: 'cleo' }];
+
+/** The callers that calls can be made as, the newest last. */
+export function callersOf(
+  { history, given }: Pick<Situation, 'history' | 'given'>,
+  users: ScenarioSettings['users'] = [],
+): readonly Caller[] {
+  const prepared: readonly Partial<Caller>[] = Object(given).callers ?? [];
+  const known: Caller[] = [
+    ...users.map((user) => ({ name: String(user.id), user })),
+    ...prepared.map((caller, index) => ({ name: `caller ${index + 1}`, ...caller })),
+  ];
+
+  const sessions = history
+    .filter(({ reply }) => isSuccess(reply))
+    .flatMap((step, index) => sessionOf(step, index) ?? []);
+  const hasSignedIn = sessions.some(({ name }) => !strangers.some((stranger) => stranger.name === name));
+  return [...(known.length > 0 || hasSignedIn ? known : strangers), ...sessions];
+}
+
+/** The caller that a response has signed in, if it carries a token or sets a cookie. */
+function sessionOf({ call, reply }: Step, index: number): Caller | undefined {
+  const { name: operation } = call.operation;
+  const texts = leavesOf(reply.body).filter(
+    ({ value }) => typeof value === 'string' && value.length >= tokenLengthMin,
+  );
+  const named = texts.find((leaf) => sessionField.test(fieldsOf(leaf).at(-1) ?? ''));
+  const bare = texts.find((leaf) => /^(key|secret|)$/.test(fieldsOf(leaf).join()));
+  const found = named ?? (issuing.test(operation) ? bare : undefined);
+  const isForSession = call.caller === undefined || !otherPurpose.test(operation.split('.').at(-1) ?? '');
+  const token = isForSession ? (found?.value as string | undefined) : undefined;
+  if (token === undefined && reply.cookies === undefined) return undefined;
+
+  const login = leavesOf(call.input).find((leaf) =>
+    /^(email|user_?name|login|name)$/i.test(fieldsOf(leaf).at(-1) ?? ''),
+  );
+  const { caller } = call;
+  return {
+    name: caller?.name ?? String(login?.value ?? `user ${index + 1}`),
+    token: token ?? caller?.token,
+    cookies: { ...caller?.cookies, ...reply.cookies },
+  };
+}

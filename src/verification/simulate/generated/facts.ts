@@ -1,0 +1,169 @@
+import type { Prng } from '../../../foundation/std/index.ts';
+import { type DescribedOperation, isSuccess, type Situation } from '../calls/call.ts';
+import { fieldsOf, leavesOf, wordsOf } from '../calls/values.ts';
+import { matchesPattern, rangeOf } from './scalars.ts';
+import type { Field } from './schema-values.ts';
+
+const rowsPerTableMax = 8;
+const factsPerValueMax = 60;
+
+/** A value that an earlier call had or returned, or that a row holds. */
+export interface Fact {
+  readonly value: string | number;
+  /** The words of its field's name. */
+  readonly name: readonly string[];
+  /** The words for the kind of thing that it belongs to: of its table, or of the operation. */
+  readonly subject: readonly string[];
+  readonly origin: 'setup' | 'input' | 'response' | 'row';
+  /** The values of the same call or row. */
+  readonly together: ReadonlySet<unknown>;
+  /** How many newer calls of its operation, or newer rows of its table, there are. */
+  readonly age: number;
+}
+
+const identifier = /^(id|uuid|code|slug|key|token|ref|reference|number|sku|handle)$/;
+const party = /^(from|to|source|target|sender|recipient|owner|assignee|parent|other|payer|payee)$/;
+const loginField = /^(email|username|login|password|name)$/;
+const isParameter = (segment: string): boolean => /^[:{]/.test(segment);
+
+export const isSignIn = ({ name, path }: DescribedOperation): boolean =>
+  /(sign|log).?in|session|authenticate|token/i.test(`${name.split('.').at(-1)} ${path}`);
+
+export function factsOf({
+  history,
+  tables,
+  given,
+}: Pick<Situation, 'history' | 'tables' | 'given'>): Fact[] {
+  const facts: Fact[] = [];
+  const add = (
+    data: unknown,
+    about: string,
+    rest: Pick<Fact, 'origin' | 'age'>,
+    together = new Set(),
+  ): void => {
+    for (const leaf of leavesOf(data).slice(0, factsPerValueMax)) {
+      const { value } = leaf;
+      if (typeof value !== 'string' && typeof value !== 'number') continue;
+      const [name = rest.origin === 'response' ? 'id' : '', parent = ''] = fieldsOf(leaf).reverse();
+      together.add(value);
+      facts.push({ ...rest, value, together, name: wordsOf(name), subject: wordsOf(`${about} ${parent}`) });
+    }
+  };
+
+  add(given, '', { origin: 'setup', age: 0 });
+  for (const [table, rows] of Object.entries(tables)) {
+    const newest = rows.slice(-rowsPerTableMax).reverse();
+    for (const [age, row] of newest.entries())
+      add(row, wordsOf(table).at(-1) ?? '', { origin: 'row', age });
+  }
+
+  const succeeded = history.filter(({ reply }) => isSuccess(reply));
+  for (const steps of Map.groupBy(succeeded, ({ call }) => call.operation).values()) {
+    for (const [age, { call, reply, written }] of steps.reverse().entries()) {
+      const { name, path } = call.operation as Partial<DescribedOperation>;
+      const collection = path?.split('/').findLast((segment) => !isParameter(segment));
+      const about = `${/\.(\w+)$/.exec(name ?? '')?.[1] ?? ''} ${collection}`;
+      const together = new Set();
+      add(call.input, about, { origin: 'input', age }, together);
+      add(reply.body, about, { origin: 'response', age }, together);
+      add(written.outside, about, { origin: 'row', age }, together);
+    }
+  }
+  return facts;
+}
+
+/** Chooses known values for the fields of one input, so that they fit each other. */
+export class FactChooser {
+  readonly #facts: readonly Fact[];
+  readonly #operation: DescribedOperation;
+  readonly #random: Prng;
+  readonly #chosen: Fact[] = [];
+
+  constructor(facts: readonly Fact[], operation: DescribedOperation, random: Prng) {
+    this.#facts = facts;
+    this.#operation = operation;
+    this.#random = random;
+  }
+
+  /** Returns undefined if the field should get a new value. */
+  choose(field: Field): unknown {
+    const key = field.path.at(-1) ?? '';
+    const name = wordsOf(key);
+    const segments = this.#operation.path.split('/');
+    const position = segments.findIndex((segment) => segment === `:${key}` || segment === `{${key}}`);
+    const isInPath = position > 0;
+    const isReference =
+      isInPath || field.schema.format === 'uuid' || identifier.test(name.at(-1) ?? 'id') || party.test(key);
+
+    const own = name.filter((word) => !identifier.test(word) && !party.test(word));
+    const context = isInPath ? segments[position - 1] : own.length === 0 && this.#operation.path;
+    const subject = [...own, ...wordsOf(context || '')];
+    const scored = this.#facts
+      .map((fact) => ({ fact, score: relevance(fact, name, subject, isReference) }))
+      .filter(({ fact, score }) => score > 0 && fits(fact.value, field, isReference))
+      .map(({ fact, score }) => ({ fact, score: score + this.#preference(fact, isReference) }));
+    const fact = scored.sort((a, b) => b.score - a.score)[0]?.fact;
+    if (fact === undefined || !this.#random.chance(this.#reuseChance(fact, name, isReference, isInPath)))
+      return undefined;
+
+    this.#chosen.push(fact);
+    return field.type === 'string' ? String(fact.value) : Number(fact.value);
+  }
+
+  /** Prefers recent values, so that calls meet on the same rows, and values that occurred together. */
+  #preference({ value, age, together, origin, name }: Fact, isReference: boolean): number {
+    const others = this.#chosen.filter((other) => other.value !== value);
+    const isRelated = others.some((other) => typeof other.value === 'string' && together.has(other.value));
+    const isTaken = others.length < this.#chosen.length && isReference;
+    const isHash = origin === 'row' && name.includes('password');
+    const takenPenalty = typeof value === 'string' ? 3 : 0.8;
+
+    const bonus = (isRelated ? 2 : 0) + (origin === 'setup' ? 1 : 0);
+    const penalty = Math.min(age, 2) * 0.6 + (isTaken ? takenPenalty : 0) + (isHash ? 4 : 0);
+    return bonus - penalty + 2.5 * this.#random.fraction() ** 2;
+  }
+
+  #reuseChance(fact: Fact, name: readonly string[], isReference: boolean, isInPath: boolean): number {
+    if (fact.origin === 'setup' || name.includes('version')) return 0.85;
+    if (loginField.test(name.at(-1) ?? '') && isSignIn(this.#operation)) return 0.9;
+    if (!isReference) return 0.5;
+
+    // An id that the service did not issue may be the caller's choice, such as that of a new order.
+    const isIssued = this.#facts.some(({ origin, value }) => origin === 'response' && value === fact.value);
+    return isInPath || isIssued ? 0.92 : 0.6;
+  }
+}
+
+/** How likely a fact is what a field asks for. Zero rules it out. */
+function relevance(
+  fact: Fact,
+  name: readonly string[],
+  subject: readonly string[],
+  isReference: boolean,
+): number {
+  const last = fact.name.at(-1) ?? '';
+  const isSameName = fact.name.join() === name.join();
+  const isGeneric = fact.name.length === 1 && (identifier.test(last) || last === 'name');
+  const isSameSubject = subject.some((word) => (isGeneric ? fact.subject : fact.name).includes(word));
+  const hasSameEnding = last === name.at(-1);
+
+  if (isSameName) return isGeneric && !isSameSubject ? 3 : 5;
+  if (isSameSubject && hasSameEnding) return 5;
+  if (isSameSubject && (isGeneric || identifier.test(last))) return 4;
+  if (hasSameEnding) return isGeneric ? 3 : 2;
+  if (isReference && (isGeneric || identifier.test(last))) return fact.origin === 'response' ? 2.5 : 2;
+  return name.length === 0 || (party.test(name.join()) && loginField.test(last)) ? 1.5 : 0;
+}
+
+function fits(value: string | number, { type, schema }: Field, isReference: boolean): boolean {
+  if (type !== 'string') {
+    const { min, max } = rangeOf(schema);
+    const isNumeric = typeof value === 'number' || (isReference && /^\d{1,15}$/.test(value));
+    return isNumeric && Number(value) >= min && Number(value) <= max;
+  }
+
+  const { minLength = 1, maxLength = Infinity } = schema as Record<string, number>;
+  const text = String(value);
+  const hasLength = text.length >= minLength && text.length <= maxLength;
+  return (isReference || typeof value === 'string') && hasLength && matchesPattern(schema, text);
+}

@@ -1,0 +1,158 @@
+import type { Call, Caller, CallSource, DescribedOperation, Situation } from '../calls/call.ts';
+import { isRecord, jsonOf, leavesOf, mapLeaves } from '../calls/values.ts';
+import type { ScenarioSettings } from '../scenario.ts';
+import { callersOf } from './callers.ts';
+import { type Fact, FactChooser, factsOf, isSignIn } from './facts.ts';
+import { pick } from './scalars.ts';
+import { type Field, valueFor } from './schema-values.ts';
+
+const attemptsMax = 20;
+/** Where there are public operations, one walk in this many calls the internal ones. */
+const internalWalkPeriod = 3;
+
+type Knowledge = Pick<Situation, 'history' | 'tables' | 'given' | 'random'>;
+
+/** Generates calls from JSON Schemas, with the ids and the credentials that earlier calls returned. */
+export class GeneratedCalls implements CallSource {
+  readonly isScript = false;
+  readonly operations: readonly DescribedOperation[];
+  readonly toleratesServerErrors: boolean;
+  readonly #users: ScenarioSettings['users'];
+
+  constructor(
+    operations: readonly DescribedOperation[],
+    {
+      users,
+      toleratesServerErrors = false,
+    }: Pick<ScenarioSettings & CallSource, 'users' | 'toleratesServerErrors'> = {},
+  ) {
+    this.toleratesServerErrors = toleratesServerErrors;
+    this.operations = operations;
+    this.#users = users;
+  }
+
+  async propose(situation: Situation): Promise<Call[]> {
+    const { random, history } = situation;
+    const facts = factsOf(situation);
+    const calls: (Call | undefined)[] = [];
+
+    for (const operation of this.operationsOf(situation.walk)) {
+      const generate = (isAwkward = false): Promise<Call | undefined> =>
+        this.generate(operation, situation, isAwkward, facts);
+      const first = await generate();
+      calls.push(first);
+      if (operation.method !== 'GET') calls.push(await this.#vary(first, operation, situation, facts));
+      if (!situation.hasSucceeded(operation.name)) calls.push(await generate());
+      if (random.chance(0.3)) calls.push(await generate(true));
+
+      // More of the same reaches quotas, and an earlier call again finds what has changed since.
+      const earlier = history.findLast(({ call }) => call.operation === operation)?.call;
+      const isLatest = earlier === history.at(-1)?.call;
+      if (isLatest) calls.push(await this.#vary(earlier, operation, situation, []));
+      if (isLatest || random.chance(0.2)) calls.push(earlier);
+    }
+
+    const made = calls.filter((call) => call !== undefined);
+    return [
+      ...new Map(made.map((call) => [jsonOf({ ...call, operation: call.operation.name }), call])).values(),
+    ];
+  }
+
+  /**
+   * A direct call of an internal operation can break what its usual caller relies on, so the two kinds are
+   * kept apart. A lone service has no such caller.
+   */
+  operationsOf(walk: number): readonly DescribedOperation[] {
+    const isLone = new Set(this.operations.map(({ service }) => service)).size === 1;
+    const wantsInternal = walk % internalWalkPeriod === internalWalkPeriod - 1;
+    const chosen = this.operations.filter(({ isInternal = false }) => isInternal === wantsInternal);
+    return isLone || chosen.length === 0 ? this.operations : chosen;
+  }
+
+  /** Resolves to undefined if no valid input was found. */
+  async generate(
+    operation: DescribedOperation,
+    knowledge: Knowledge,
+    isAwkward: boolean,
+    facts: readonly Fact[] = factsOf(knowledge),
+  ): Promise<Call | undefined> {
+    const { random } = knowledge;
+    for (let attempt = 0; attempt < attemptsMax; attempt++) {
+      const chooser = new FactChooser(attempt < attemptsMax / 2 ? facts : [], operation, random);
+      const known = (field: Field): unknown => chooser.choose(field);
+      const input = operation.input && valueFor(operation.input, { random, isAwkward, known });
+      confirmPassword(input);
+      if ((await operation.accepts?.(input)) === false) continue;
+
+      const knownHeader = (field: Field): unknown =>
+        /idempot/i.test(field.path.join()) ? undefined : known(field);
+      const values = operation.headers && valueFor(operation.headers, { random, known: knownHeader });
+      const headers = values ? (mapLeaves(values, String) as Call['headers']) : undefined;
+      return { operation, input, headers, caller: this.#callerFor(operation, input, knowledge) };
+    }
+    return undefined;
+  }
+
+  /** Returns a call that differs in one field or in its caller, and so competes for the same rows. */
+  async #vary(
+    call: Call | undefined,
+    operation: DescribedOperation,
+    knowledge: Knowledge,
+    facts: readonly Fact[],
+  ): Promise<Call | undefined> {
+    const { random } = knowledge;
+    const other =
+      call && (await this.generate(operation, knowledge, false, random.chance(0.6) ? facts : []));
+    if (call === undefined || other === undefined) return undefined;
+
+    const { headers } = other;
+    const rivals = callersOf(knowledge, this.#users).filter(({ name }) => name !== call.caller?.name);
+    if (call.caller && rivals.length > 0 && random.chance(0.5))
+      return { ...call, headers, caller: pick(random, rivals) };
+
+    const mix = (own: unknown, theirs: unknown): unknown => {
+      if (!isRecord(own) || !isRecord(theirs)) return theirs;
+      const differing = Object.keys(theirs).filter((key) => jsonOf(own[key]) !== jsonOf(theirs[key]));
+      const free = differing.filter((key) => !operation.path.includes(`:${key}`));
+      const key = pick(random, free.length > 0 ? free : differing);
+      return key === undefined ? own : { ...own, [key]: mix(own[key], theirs[key]) };
+    };
+    const input = mix(call.input, other.input);
+    return (await operation.accepts?.(input)) === false ? other : { ...call, headers, input };
+  }
+
+  /** Mostly the caller who created what the input names, or else the one who acted last. */
+  #callerFor(operation: DescribedOperation, input: unknown, knowledge: Knowledge): Caller | undefined {
+    const { history, random } = knowledge;
+    const callers = callersOf(knowledge, this.#users);
+    if (operation.auth === 'none') {
+      // A browser sends its cookies whether or not an operation declares that it needs them.
+      const visitor = callers.findLast(
+        ({ cookies = {}, headers }) => headers || Object.keys(cookies).length > 0,
+      );
+      const hasPassword = /password/i.test(jsonOf(input));
+      return isSignIn(operation) || hasPassword || random.chance(0.2) ? undefined : visitor;
+    }
+    if (operation.auth === 'optional' && random.chance(0.2)) return undefined;
+    if (random.chance(0.3)) return pick(random, callers);
+
+    const values = new Set(leavesOf(input).map(({ value }) => value));
+    const signed = history.filter(({ call }) => call.caller !== undefined);
+    const creation = signed.find(({ reply }) =>
+      leavesOf(reply.body).some(({ value }) => values.has(value)),
+    );
+    const owner = (creation ?? signed.at(-1))?.call.caller;
+    return callers.findLast(({ name }) => name === owner?.name) ?? callers.at(-1);
+  }
+}
+
+/** Fills in a field that must repeat the password. */
+function confirmPassword(input: unknown): void {
+  if (!isRecord(input)) return;
+  const password = input.newPassword ?? input.password;
+  for (const [key, value] of Object.entries(input)) {
+    const repeatsIt = /confirm|repeat|password2/i.test(key) && typeof value === 'string';
+    if (password !== undefined && repeatsIt) input[key] = password;
+    else confirmPassword(value);
+  }
+}

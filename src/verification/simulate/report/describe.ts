@@ -1,0 +1,26 @@
+import { type Call, isSuccess, outcomeOf, type Reply } from '../calls/call.ts';
+import { jsonOf } from '../calls/values.ts';
+
+const valueLengthMax = 160;
+const secretField =
+  /("[^"]*(?:password|secret|token|authorization|cookie|api_?key)[^"]*":)"(?:[^"\\]|\\.)*"/gi;
+
+/** Cuts UUIDs, hashes and tokens, whose first characters are enough to tell them apart. */
+export const shortenIds = (text: string): string =>
+  text
+    .replace(/\b0{8}-0{4}-4000-8000-([0-9a-f]{4})[0-9a-f]{8}/g, '…$1…')
+    .replace(/\b([0-9a-f]{4})[0-9a-f]{4}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/gi, '$1…')
+    .replace(/\b(?=[a-z]*\d)([a-z0-9]{6})[a-z0-9]{18,}/gi, '$1…');
+
+function describeValue(value: unknown): string {
+  const text = shortenIds(jsonOf(value).replace(secretField, '$1"…"'));
+  return text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}…` : text;
+}
+
+export function describeCall({ operation, input, caller }: Call): string {
+  if (operation.isTimer) return `${operation.name} becomes due`;
+  return `${operation.name}(${describeValue(input)})${caller ? ` as ${caller.name}` : ''}`;
+}
+
+export const describeReply = (reply: Reply): string =>
+  isSuccess(reply) ? `ok ${describeValue(reply.body)}`.trim() : outcomeOf(reply);

@@ -1,0 +1,150 @@
+import { mapLeaves } from '../calls/values.ts';
+import {
+  type Evidence,
+  type Exploration,
+  type Explored,
+  type Finding,
+  findingId,
+  isWarning,
+  type ResultLine,
+  remedies,
+} from './finding.ts';
+import { findingPage, writePage } from './page.ts';
+
+const logLinesMax = 3;
+
+interface Judging {
+  readonly accept: Readonly<Record<string, string>>;
+  readonly toleratesServerErrors: boolean;
+}
+
+interface Publishing extends Judging {
+  /** The id of the only finding to report. */
+  readonly only: string | undefined;
+  readonly allowOnlyErrors: boolean;
+  readonly folder: string;
+  readonly redact: ((text: string) => string) | undefined;
+  replay(id: string): string;
+}
+
+export function severityOf({ id, check, allowed }: Evidence, judging: Judging): Finding['severity'] {
+  if (Object.hasOwn(judging.accept, id)) return 'accepted';
+  const isTolerated = judging.toleratesServerErrors && check === 'error' && allowed.length === 0;
+  return isWarning(check) || isTolerated ? 'warning' : 'failure';
+}
+
+/** Judges the evidence, and writes a page for each finding. */
+export function publishExploration(
+  { evidence, ...explored }: Explored,
+  publishing: Publishing,
+): Exploration {
+  const { only, accept, folder, redact = String } = publishing;
+  const hasFailure = evidence.some((each) => severityOf(each, publishing) === 'failure');
+  const testedNothing = explored.reached.length === 0 && !hasFailure && !publishing.allowOnlyErrors;
+  const all = testedNothing ? [...evidence, nothingReached(explored)] : evidence;
+
+  const findings = all
+    .filter(({ id }) => id === (only ?? id))
+    .map((each): Finding => {
+      const { story, ...shown } = mapLeaves(each, (leaf) =>
+        typeof leaf === 'string' ? redact(leaf) : leaf,
+      );
+      const logged = story.filter(
+        ({ type, from, text }) => type === 'note' && from !== 'client' && text !== 'restarts',
+      );
+      const finding = {
+        ...shown,
+        id: each.id,
+        check: each.check,
+        severity: severityOf(each, publishing),
+        reason: accept[each.id],
+        log: logged.slice(-logLinesMax).map(({ from, text }) => `${from}: ${text}`),
+        remedy: remedies[each.check],
+        replay: publishing.replay(each.id),
+      };
+      return { ...finding, page: writePage(folder, each.id, findingPage(finding, story)).page };
+    });
+
+  const expected = only === undefined ? Object.keys(accept) : [only];
+  const missing = expected.filter((id) => !findings.some((finding) => finding.id === id));
+  const notes = missing.map((id) => `${id} ${only ? '' : 'is accepted, but '}was not found.`);
+  return { ...explored, findings, notes: [...explored.notes, ...notes] };
+}
+
+function nothingReached({ isComplete }: Pick<Explored, 'isComplete'>): Evidence {
+  const why = isComplete ? 'no call succeeded' : 'its budget ended before any call succeeded';
+  const title = `The exploration tested nothing, because ${why}`;
+  const empty = { history: [], calls: [], found: [], allowed: [], story: [] };
+  return { id: findingId('unreached', 'all'), check: 'unreached', title, ...empty };
+}
+
+export const failuresOf = (exploration: Exploration | undefined): Finding[] =>
+  exploration?.findings.filter(({ severity }) => severity === 'failure') ?? [];
+
+export function describeFinding(finding: Finding): string {
+  const { id, title, history, calls, found, allowed, log, remedy, replay, page } = finding;
+  const section = (heading: string, lines: readonly string[]): string[] =>
+    lines.length === 0
+      ? []
+      : [`  ${heading}:`, ...lines.map((line) => `    ${line.replace(/\p{Cc}+/gu, ' ')}`)];
+  const marked = (lines: readonly ResultLine[]): string[] =>
+    lines.map(({ text, differs }) => `${differs ? '!' : ' '} ${text}`);
+
+  return [
+    `${title.replace(/\.$/, '')}.`,
+    ...section('After', history),
+    ...section('Calls', calls),
+    ...section('Found', marked(found)),
+    ...allowed.flatMap(({ label, lines }) => section(`Allowed (${label})`, marked(lines))),
+    ...section('Logged', log),
+    `  Remedy: ${remedy}`,
+    ...(page === undefined ? [] : [`  The whole trial is in ${page}`]),
+    `  ${replay}`,
+    `  If it is intended, add to the scenario: accept: { '${id}': 'the reason' }`,
+  ].join('\n');
+}
+
+const counted = (count: number, noun: string): string =>
+  `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+
+/** States what was tried. */
+export function describeCoverage({
+  reached,
+  unreached,
+  pairs,
+  points,
+  trials,
+  findings,
+}: Exploration): string[] {
+  const accepted = findings.filter(({ severity }) => severity === 'accepted');
+  return [
+    `Explored ${reached.length} of ${counted(reached.length + unreached.length, 'operation')}: ` +
+      `${counted(pairs, 'pair')} and ${counted(points, 'point')} in ${counted(trials, 'trial')}.`,
+    ...accepted.map(({ id, reason }) => `Accepted ${id}: ${reason}`),
+  ];
+}
+
+export function warningsOf({ findings, unreached, notes, isComplete }: Exploration): string[] {
+  const warnings = findings.filter(({ severity }) => severity === 'warning');
+  return [
+    ...unreached.map(
+      ({ operation, refusal, advice }) => `${operation} never succeeded: ${refusal}. ${advice}`,
+    ),
+    ...warnings.map(
+      ({ id, title, remedy, page }) => `${title}. ${remedy} [${[id, page ?? []].flat().join(', ')}]`,
+    ),
+    ...notes,
+    ...(isComplete ? [] : ['The exploration stopped before it had run out of new behaviour.']),
+  ];
+}
+
+/** The message of an exploration that has failures. */
+export function describeFailures(exploration: Exploration): string {
+  const failures = failuresOf(exploration);
+  const summary = [
+    ...describeCoverage(exploration),
+    ...warningsOf(exploration).map((warning) => `Warning: ${warning}`),
+    `${counted(failures.length, 'finding')}: ${failures.map(({ id }) => id).join(', ')}`,
+  ];
+  return [...failures.map(describeFinding), summary.join('\n')].join('\n\n');
+}

@@ -1,0 +1,108 @@
+import type { OutcomeCounts } from '../outcomes.ts';
+import type { StoryEvent } from '../world.ts';
+
+/** The usual remedy for each check that fails a simulation. */
+const failures = {
+  race:
+    'Read and write in one serializable transaction, or repeat the condition in the write and check that ' +
+    'it changed a row. A unique constraint also stops a second insert.',
+  crash:
+    'Make the writes in one transaction before responding, and enqueue or publish in it what must follow. ' +
+    "If a table may lose rows, list it in the scenario's ignore.",
+  stall:
+    'Other work has overtaken the call. Enqueue or publish in the transaction that writes what it needs.',
+  instances: 'An instance keeps state in memory. Keep it in a table or the shared cache, or let it expire.',
+  stale: 'Fill the cache only if nothing was invalidated since the read began, or let its entries expire.',
+  outside: 'Undo the earlier writes when the outside API fails, for example with a compensation.',
+  'duplicate-effect':
+    'Send the same Idempotency-Key with every attempt, and send it outside any transaction.',
+  repeat: 'Give it an idempotencyKey, or declare `idempotent: false`.',
+  clock: 'Order writes by a version or a counter in the database, not by the clocks of instances.',
+  error: 'Handle this case, and refuse it with a declared failure or a status below 500.',
+  background: 'Make the work succeed for this input, also when it runs a second time.',
+  exception: 'Await the promise or catch the error, so that it cannot end the process.',
+  invariant: 'Make each step safe to interrupt and to repeat.',
+  unreached: "Supply what the calls need in the scenario's setup, or set allowOnlyErrors.",
+} as const;
+
+/** The same, for what correct applications do too. */
+const warnings = {
+  responses: 'If callers rely on the response, compute it in the transaction that writes.',
+  'repeated-request': 'If a repeat does harm, send an Idempotency-Key that is the same for every attempt.',
+  'late-duplicate': 'Give it an idempotencyKey, or compare a version before writing.',
+  ownership: "Unless that is intended, add the caller to the statement's condition.",
+  residue: 'The application has cleaned up. Check that what remains is intended.',
+} as const;
+
+export const remedies = { ...failures, ...warnings };
+export type CheckName = keyof typeof remedies;
+
+export const isWarning = (check: CheckName): boolean => check in warnings;
+
+/** An id needs no quoting in a shell. */
+export const findingId = (check: CheckName, subject: string): string =>
+  `${check}:${subject.replace(/[^\w./]+/g, '-').replace(/^-|[-.]+$/g, '')}`;
+
+/** A changed row, an outside request or a response. */
+export interface ResultLine {
+  readonly text: string;
+  /** Whether the result that it is compared with lacks it. */
+  readonly differs: boolean;
+}
+
+/** What shows that something is wrong. */
+export interface Evidence {
+  /** Names the check and the operation, such as `crash:orders.place`. */
+  readonly id: string;
+  readonly check: CheckName;
+  readonly title: string;
+  /** The fewest calls that were found to lead to the state. */
+  readonly history: readonly string[];
+  /** The calls that show the problem in that state. */
+  readonly calls: readonly string[];
+  readonly found: readonly ResultLine[];
+  readonly allowed: readonly { readonly label: string; readonly lines: readonly ResultLine[] }[];
+  readonly story: readonly StoryEvent[];
+}
+
+/** One distinct problem that exploration has found. */
+export interface Finding extends Omit<Evidence, 'story'> {
+  readonly severity: 'failure' | 'warning' | 'accepted';
+  /** The reason that the scenario's `accept` gives. */
+  readonly reason?: string | undefined;
+  /** The last lines that the services logged. */
+  readonly log: readonly string[];
+  readonly remedy: string;
+  /** Says how to replay it. */
+  readonly replay: string;
+  /** The file with the sequence diagram, unless it could not be written. */
+  readonly page?: string | undefined;
+}
+
+export interface UnreachedOperation {
+  readonly operation: string;
+  /** Its most common outcome. */
+  readonly refusal: string;
+  readonly advice: string;
+}
+
+/** What exploration has tried and found. */
+export interface Exploration {
+  readonly findings: readonly Finding[];
+  /** The operations that succeeded at least once. */
+  readonly reached: readonly string[];
+  readonly unreached: readonly UnreachedOperation[];
+  /** The outcomes of undisturbed calls. */
+  readonly outcomes: OutcomeCounts;
+  /** The ordered pairs of operations of which one ran while the other was held. */
+  readonly pairs: number;
+  /** The distinct reads, commits and outside requests that were disturbed. */
+  readonly points: number;
+  readonly trials: number;
+  /** False if a budget ended it while it was still meeting new behaviour. */
+  readonly isComplete: boolean;
+  /** What was left out, and why. */
+  readonly notes: readonly string[];
+}
+
+export type Explored = Omit<Exploration, 'findings'> & { readonly evidence: readonly Evidence[] };

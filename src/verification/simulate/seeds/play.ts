@@ -1,0 +1,80 @@
+import { limits } from '../limits.ts';
+import { endsSimulation, type Run } from '../run.ts';
+import type { Scenario } from '../scenario.ts';
+
+export interface Played {
+  readonly run: Run;
+  readonly failure?: { readonly error: unknown } | undefined;
+}
+
+export interface PlayOptions {
+  /** Waits for writes that the application defers with timers of its own, which no table announces. */
+  readonly isPatient: boolean;
+  /** Runs in the client's process, after the setup and before any fault. */
+  prepare?(): unknown;
+}
+
+/** Starts the system, runs the workload under the world's faults, checks the invariant and closes the run. */
+export async function play(run: Run, scenario: Scenario, options: PlayOptions): Promise<Played> {
+  try {
+    await playOpen(run, scenario, options).finally(() => run.close());
+    return { run };
+  } catch (error) {
+    if (endsSimulation(error)) throw error;
+    return { run, failure: { error } };
+  }
+}
+
+async function playOpen(run: Run, scenario: Scenario, { isPatient, prepare }: PlayOptions): Promise<void> {
+  const { world, outcomes } = run;
+  await run.start(scenario);
+  if (prepare) await run.inClient('The preparation', prepare);
+
+  world.faultsUntilMs = world.nowMs + limits.faultsMs;
+  outcomes.isRecording = true;
+  const result = await run.inClient('The workload', () => scenario.workload(run.simulated));
+  outcomes.isRecording = false;
+  world.busy();
+
+  const endMs = Math.max(world.nowMs, world.faultsUntilMs) + (scenario.settleMs ?? limits.settleMs);
+  const check = async (): Promise<void> => {
+    if ((await scenario.invariant({ ...run.simulated, result })) === false)
+      throw new Error('The invariant returned false.');
+  };
+  await run.inClient('The invariant', () => settle(run, endMs, isPatient, check));
+}
+
+/** Checks when the services are idle, and again at growing intervals, because recovery may still be due. */
+async function settle(
+  run: Run,
+  endMs: number,
+  isPatient: boolean,
+  check: () => Promise<void>,
+): Promise<void> {
+  const { world, client } = run;
+  await untilIdle(run, endMs, isPatient);
+  world.faultsUntilMs = 0;
+  world.onPoint = undefined;
+
+  for (let pauseMs: number = limits.quietMs; ; pauseMs *= 2) {
+    try {
+      return await check();
+    } catch (error) {
+      if (world.nowMs >= endMs - 1) throw error;
+    }
+    await client.sleep(Math.min(pauseMs, endMs - world.nowMs));
+    await untilIdle(run, endMs, true);
+  }
+}
+
+/** Resolves after a time without writes and faults, which is short if no work is pending. */
+async function untilIdle(run: Run, endMs: number, isPatient: boolean): Promise<void> {
+  const { world, client } = run;
+  const leftMs = (quietMs: number): number => Math.min(world.busyUntilMs + quietMs, endMs) - world.nowMs;
+
+  while (leftMs(limits.quietMs) > 0.001) {
+    await client.sleep(isPatient ? leftMs(limits.quietMs) : Math.max(leftMs(limits.idleMs), limits.idleMs));
+    const mayBeIdle = !isPatient && leftMs(limits.idleMs) <= 0.001 && world.restarting.size === 0;
+    if (mayBeIdle && (await run.unfinished()).length === 0 && leftMs(limits.idleMs) <= 0.001) return;
+  }
+}

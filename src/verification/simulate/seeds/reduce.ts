@@ -1,0 +1,24 @@
+import { limits } from '../limits.ts';
+import type { Played } from './play.ts';
+
+const keysOf = ({ run }: Played): string[] => run.world.faults.map(({ key }) => key);
+
+/** Takes faults out of a run, in ever smaller groups, for as long as it still fails (Zeller's ddmin). */
+export async function reduceFaults(
+  full: Played,
+  replay: (keys: readonly string[]) => Promise<Played>,
+): Promise<Played> {
+  let smallest = full;
+  let runs = 0;
+
+  for (let size = keysOf(full).length; size > 0; ) {
+    const before = smallest;
+    for (let start = 0; start < keysOf(smallest).length && runs++ < limits.reductionRunsMax; ) {
+      const played = await replay(keysOf(smallest).toSpliced(start, size));
+      if (played.failure === undefined) start += size;
+      else smallest = played;
+    }
+    size = size > 1 ? Math.ceil(size / 2) : Number(smallest !== before);
+  }
+  return smallest;
+}

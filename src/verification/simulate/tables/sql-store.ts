@@ -1,0 +1,97 @@
+import { sql } from 'kysely';
+import type { AnyTables, Database } from '../../../storage/database/index.ts';
+import { isPlatformTable } from '../points.ts';
+import { type Dialect, dialects, type TableColumn, type TableLayout } from './dialects.ts';
+import type { TableStore, Tables } from './store.ts';
+
+/** Running instances keep positions and leases of these in memory, so they cannot go back. */
+const neverRestored = /^(schema_versions$|holdfast_(events?(_|$)|job_|migr|schema|keys_))/;
+
+export async function queryRows<T>(database: Database<AnyTables>, text: string): Promise<T[]> {
+  return (await sql.raw<T>(text).execute(database.withoutPlugins())).rows;
+}
+
+/** The tables of one service, on SQLite or PostgreSQL. */
+export class SqlStore implements TableStore {
+  readonly idColumns: readonly string[];
+  readonly #service: string;
+  readonly #database: Database<AnyTables>;
+  readonly #dialect: Dialect;
+  readonly #tables: readonly TableLayout[];
+
+  static async open(service: string, database: Database<AnyTables>): Promise<SqlStore> {
+    const dialect = dialects[database.status().system];
+    const all = await queryRows<TableColumn>(database, dialect.columns);
+    const tables = [...Map.groupBy(all, ({ tbl }) => tbl)]
+      .filter(([name]) => !neverRestored.test(name))
+      .map(([name, columns]) => ({ name, quoted: columns[0]?.quoted ?? name, columns }));
+    return new SqlStore(service, database, tables);
+  }
+
+  private constructor(service: string, database: Database<AnyTables>, tables: readonly TableLayout[]) {
+    this.#service = service;
+    this.#database = database;
+    this.#dialect = dialects[database.status().system];
+    this.#tables = tables;
+
+    const columns = tables.flatMap((table) => table.columns);
+    const serial = columns.filter(({ is_serial }) => is_serial);
+    const refersToSerial = ({ name }: TableColumn): boolean => {
+      const stem = /^(\w+?)y?(_id|Id)$/.exec(name)?.[1];
+      return stem !== undefined && serial.some(({ tbl }) => tbl.startsWith(stem));
+    };
+    this.idColumns = [...serial, ...columns.filter(refersToSerial)].map(
+      ({ tbl, name }) => `${service}.${tbl}.${name}`,
+    );
+  }
+
+  async snapshot(): Promise<Tables> {
+    const own = this.#tables.filter(({ name }) => !isPlatformTable(name));
+    const texts = await this.#select(own.map(this.#dialect.json));
+    return Object.fromEntries(
+      own.map(({ name }, index) => [`${this.#service}.${name}`, JSON.parse(texts[index] || '[]')]),
+    );
+  }
+
+  async checkpoint(): Promise<() => Promise<boolean>> {
+    const dialect = this.#dialect;
+    const dumps = [dialect.saveCounters, ...this.#tables.map(dialect.dump)];
+    const [counters = '', ...saved] = await this.#select(dumps);
+    const all = this.#tables.map((table, index) => ({ table, dump: saved[index] ?? '' }));
+
+    const restore = async (): Promise<boolean> => {
+      // A cascade or a trigger may change further tables, so the second attempt refills them all.
+      for (let attempt = 0; ; attempt++) {
+        const [currentCounters, ...current] = await this.#select(dumps);
+        const changed = all.filter(({ dump }, index) => dump !== current[index]);
+        if (changed.length === 0 && currentCounters === counters) return true;
+        if (attempt === 2) return false;
+
+        const refill = dialect.refill(attempt === 0 ? changed : all);
+        // The next comparison shows whether a constraint refused it.
+        await this.#execute([...refill, counters]).catch(() => {});
+      }
+    };
+    return restore;
+  }
+
+  skipIds(count: number): Promise<void> {
+    return this.#execute(this.#dialect.skipIds(this.#tables, count));
+  }
+
+  /** Evaluates queries that each give one text, in a single statement. */
+  async #select(queries: readonly string[]): Promise<string[]> {
+    if (queries.length === 0) return [];
+    // The prefix keeps the driver from converting text that looks like JSON.
+    const columns = queries.map((query, index) => `'=' || coalesce((${query}), '') AS text_${index}`);
+    const [row = {}] = await queryRows<Record<string, string>>(this.#database, `SELECT ${columns.join()}`);
+    return Object.values(row).map((text) => text.slice(1));
+  }
+
+  #execute(statements: readonly string[]): Promise<void> {
+    const transaction = this.#database.withoutPlugins().transaction().setIsolationLevel('read committed');
+    return transaction.execute(async (tx) => {
+      for (const text of statements.filter(Boolean)) await sql.raw(text).execute(tx);
+    });
+  }
+}
