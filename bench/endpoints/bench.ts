@@ -61,5 +61,5 @@ const method = [
   'Both validate input and output with the same zod schemas, and send the same Kysely queries to a table',
   `of ${articles} rows, in databases of one PostgreSQL server without fsync. Holdfast registers and exports`,
   "telemetry, and its transaction is serializable where Fastify's is read committed. CPU time is the Node",
-  "process's alone.",
+  "process's alone. Both prepare their statements, and Fastify has response schemas, as its docs advise.",
 ];

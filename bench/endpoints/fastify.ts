@@ -1,7 +1,8 @@
 import type { AddressInfo } from 'node:net';
-import Fastify from 'fastify';
-import { Kysely, PostgresDialect, sql } from 'kysely';
+import Fastify, { type RouteShorthandOptions } from 'fastify';
+import { Kysely, PostgresDialect, type PostgresPoolClient, sql } from 'kysely';
 import pg from 'pg';
+import { z } from 'zod';
 import {
   Article,
   addArticle,
@@ -15,13 +16,36 @@ import {
 } from './work.ts';
 
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
-const db = new Kysely<Tables>({ dialect: new PostgresDialect({ pool }) });
+const statementNames = new Map<string, string>();
+
+/** Kysely sends statements without a name. With one, `pg` prepares them once on each connection. */
+async function connect(): Promise<PostgresPoolClient> {
+  const client = await pool.connect();
+  const query = (text: string, values: unknown[]): Promise<pg.QueryResult> => {
+    const name = statementNames.get(text) ?? `statement_${statementNames.size}`;
+    statementNames.set(text, name);
+    return client.query({ name, text, values });
+  };
+  return { query, release: () => client.release() } as unknown as PostgresPoolClient;
+}
+
+const dialect = new PostgresDialect({ pool: { connect, end: () => pool.end(), options: pool.options } });
+const db = new Kysely<Tables>({ dialect });
 for (const statement of migrations) await sql.raw(statement).execute(db);
 
+/** With a response schema, Fastify compiles a serializer. */
+const returning = (schema: z.ZodType): RouteShorthandOptions => ({
+  schema: { response: { 200: z.toJSONSchema(schema, { target: 'draft-7' }) } },
+});
+
 const app = Fastify();
-app.get('/articles/:id', async ({ params }) => Article.parse(await readArticle(db, Key.parse(params).id)));
-app.get('/pages/:id', async ({ params }) => Page.parse(await readPage(db, Key.parse(params).id)));
-app.post('/articles', async ({ body }) => {
+app.get('/articles/:id', returning(Article), async ({ params }) =>
+  Article.parse(await readArticle(db, Key.parse(params).id)),
+);
+app.get('/pages/:id', returning(Page), async ({ params }) =>
+  Page.parse(await readPage(db, Key.parse(params).id)),
+);
+app.post('/articles', returning(Article), async ({ body }) => {
   const draft = Draft.parse(body);
   return Article.parse(await db.transaction().execute((tx) => addArticle(tx, draft)));
 });

@@ -3,11 +3,12 @@ import { must } from 'holdfast/std';
 import { percentile } from '../measure/percentile.ts';
 import { report, table, target } from '../measure/report.ts';
 import { inRounds, median, type Row, rows, type Sample } from '../measure/rounds.ts';
-import { candidates } from './candidates.ts';
+import { candidates, sharing } from './candidates.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
 const roundMs = Number(process.env.HOLDFAST_BENCH_ROUND_MS ?? 2_000);
 const publishers = 8;
+const backlogMax = 3_000;
 const drainMsMax = 120_000;
 
 interface Latency {
@@ -40,7 +41,7 @@ export async function benchEvents(): Promise<void> {
       ],
     });
     const [{ ratio }, { p50Ms, p99Ms }] = must(
-      [...atHalf].find(([{ name }]) => name === 'holdfast'),
+      [...atHalf].find(([{ name }]) => name === sharing),
       'our row',
     );
     const ofPeer =
@@ -61,7 +62,8 @@ export async function benchEvents(): Promise<void> {
 const method = [
   `\`npm run bench -- events\`, with PostgreSQL at 127.0.0.1:5432. ${publishers} publishers commit`,
   `read-committed transactions for ${roundMs} ms, and the clock stops when the last event is handled.`,
-  `Medians of ${rounds} rounds.`,
+  `Publishers wait while over ${backlogMax} events are unhandled. Medians of ${rounds} rounds. By default`,
+  'Holdfast commits a transaction for each event. The targets refer to `shareTransaction`, which batches.',
   'Publishers and the consumer share a process, whose CPU time is shown; the handler is empty. pg-boss has',
   'one worker with batches of 500, LISTEN/NOTIFY and burst mode. It keeps no order for each key, and its',
   'handler runs outside a transaction. Latency counts from when an event was due to be published.',
@@ -87,6 +89,7 @@ async function measure(
   )(({ n }) => {
     latenciesMs.set(n, performance.now() - must(dueMs[n], 'a published event'));
   });
+  const isBacklogFull = (): boolean => dueMs.length - latenciesMs.size > backlogMax;
   const run = async (durationMs: number): Promise<void> => {
     const [startMs, first] = [performance.now(), dueMs.length];
     const publisher = async (): Promise<void> => {
@@ -95,6 +98,7 @@ async function measure(
         const payloads = Array.from({ length: size }, () => ({ n: dueMs.push(atMs) - 1, item: 'tea' }));
         if (atMs > performance.now()) await setTimeout(atMs - performance.now());
         await candidate.publish(payloads);
+        while (isBacklogFull() && performance.now() < startMs + durationMs) await setTimeout(1);
       }
     };
     await Promise.all(Array.from({ length: publishers }, publisher));

@@ -15,26 +15,14 @@ export interface Candidate {
   stop(): Promise<void>;
 }
 
+export const sharing = 'holdfast, shareTransaction';
+
 /** Each candidate gets an empty database, and calls `handle` for every event that it delivers. */
 export const candidates: Readonly<
   Record<string, (handle: (payload: Payload) => void) => Promise<Candidate>>
 > = {
-  async holdfast(handle) {
-    const Sold = defineEvent('till.sold', Payload, ({ n }) => n % 1_000);
-    const place = await newPostgres();
-    const services = [
-      withEvents(defineService({ name: 'till' }), { publishes: [Sold] }),
-      withEvents(defineService({ name: 'books' }), {
-        consumers: { sum: { on: Sold, handle: ({ payload }) => handle(payload) } },
-      }),
-    ];
-    const shop = await startServices(services, { database: async () => place });
-    const transaction = shop.database('till').transaction().setIsolationLevel('read committed');
-    return {
-      publish: (payloads) => transaction.execute((tx) => tx.publish(Sold, ...payloads)),
-      stop: () => shop.stop(),
-    };
-  },
+  holdfast: (handle) => holdfast(handle, false),
+  [sharing]: (handle) => holdfast(handle, true),
 
   async 'pg-boss'(handle) {
     const { place, remove } = await newPostgres();
@@ -69,3 +57,20 @@ export const candidates: Readonly<
     };
   },
 };
+
+async function holdfast(handle: (payload: Payload) => void, shareTransaction: boolean): Promise<Candidate> {
+  const Sold = defineEvent('till.sold', Payload, ({ n }) => n % 1_000);
+  const place = await newPostgres();
+  const services = [
+    withEvents(defineService({ name: 'till' }), { publishes: [Sold] }),
+    withEvents(defineService({ name: 'books' }), {
+      consumers: { sum: { on: Sold, shareTransaction, handle: ({ payload }) => handle(payload) } },
+    }),
+  ];
+  const shop = await startServices(services, { database: async () => place });
+  const transaction = shop.database('till').transaction().setIsolationLevel('read committed');
+  return {
+    publish: (payloads) => transaction.execute((tx) => tx.publish(Sold, ...payloads)),
+    stop: () => shop.stop(),
+  };
+}

@@ -9,6 +9,7 @@ const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
 const roundMs = Number(process.env.HOLDFAST_BENCH_ROUND_MS ?? 2_000);
 const waitingCount = Number(process.env.HOLDFAST_BENCH_WAITING ?? 1_000_000);
 const producers = 8;
+const backlogMax = 5_000;
 const drainMsMax = 120_000;
 const peers = ['graphile-worker', 'pg-boss'];
 
@@ -19,7 +20,7 @@ export async function benchJobs(): Promise<void> {
   // This comes first, while the process has no garbage of other candidates to collect.
   const idle = await withLoad('holdfast', (load) => load.idleShares());
   for (const size of [1, 100]) {
-    const samples = await inRounds(size === 1 ? names : Object.keys(candidates), rounds, (name) =>
+    const samples = await inRounds(Object.keys(candidates), rounds, (name) =>
       withLoad(name, (load) => load.throughput(size)),
     );
     const fastest = rows(samples, 'holdfast')
@@ -77,6 +78,8 @@ const method = [
   'mode and two workers. Holdfast lets concurrent calls share a commit. BullMQ is only as durable as that',
   'Redis is configured to be. Latency is that of one job at a time. Holdfast wakes the instance that',
   'enqueued; another would find the job within a second. The waiting jobs are due a day later.',
+  'The rows with `handle` run an empty handler in a transaction that also removes the job, which no peer',
+  `does. Producers wait while over ${backlogMax} jobs have not started.`,
 ];
 
 async function withLoad<T>(
@@ -112,7 +115,9 @@ function loadOn(
   const flood = async (size: number, durationMs: number): Promise<Sample> => {
     const [startMs, cpuBefore, before] = [performance.now(), process.cpuUsage(), count];
     const producer = async (): Promise<void> => {
-      while (performance.now() < startMs + durationMs) await send(size);
+      while (performance.now() < startMs + durationMs) {
+        await (count - started.count > backlogMax ? setTimeout(1) : send(size));
+      }
     };
     await Promise.all(Array.from({ length: producers }, producer)).then(drain);
     const [{ user, system }, sent] = [process.cpuUsage(cpuBefore), count - before];

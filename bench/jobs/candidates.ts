@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import { startServices } from 'holdfast/api/testing';
 import { sql } from 'holdfast/database';
 import { newPostgres } from 'holdfast/database/testing/postgres';
-import { defineJob, withJobs } from 'holdfast/jobs';
+import { defineJob, type JobHandler, withJobs } from 'holdfast/jobs';
 import { defineService } from 'holdfast/service';
 import { z } from 'zod';
 import { peer } from '../calls/peers.ts';
@@ -32,24 +32,10 @@ function cpuUsOf(pid: number): number {
 
 /** Each candidate gets an empty database, and calls `run` for every job that it starts. */
 export const candidates: Readonly<Record<string, (run: Run) => Promise<Candidate>>> = {
-  async holdfast(run) {
-    const Work = defineJob('work', Payload);
-    const service = withJobs(defineService({ name: 'shop' }), {
-      jobs: { work: { on: Work, effect: ({ payload }) => run(payload), instanceConcurrency: batchSize } },
-    });
-    const shop = await startServices([service], { database: newPostgres });
-    return {
-      enqueue: (payloads, delayMs) => shop.database('shop').enqueueAll(Work, payloads, { delayMs }),
-      async serverCpuUs() {
-        const own = sql<{
-          pid: number;
-        }>`SELECT pid FROM pg_stat_activity WHERE datname = current_database()`;
-        const { rows } = await own.execute(shop.database('shop'));
-        return rows.reduce((sum, { pid }) => sum + cpuUsOf(pid), 0);
-      },
-      stop: () => shop.stop(),
-    };
-  },
+  holdfast: (run) => holdfast({ effect: ({ payload }) => run(payload) }),
+  'holdfast, handle': (run) => holdfast({ handle: ({ payload }) => run(payload) }),
+  'holdfast, handle, shareTransaction': (run) =>
+    holdfast({ handle: ({ payload }) => run(payload), shareTransaction: true }),
 
   'graphile-worker': (run) => graphileWorker(run, 500),
   'graphile-worker, queue of 1,000': (run) => graphileWorker(run, batchSize),
@@ -131,5 +117,25 @@ async function graphileWorker(run: Run, size: number): Promise<Candidate> {
       await setTimeout(300);
       await remove();
     },
+  };
+}
+
+const Work = defineJob('work', Payload);
+
+async function holdfast(handler: Omit<JobHandler<typeof Work, unknown>, 'on'>): Promise<Candidate> {
+  const service = withJobs(defineService({ name: 'shop' }), {
+    jobs: { work: { on: Work, ...handler, instanceConcurrency: batchSize } },
+  });
+  const shop = await startServices([service], { database: newPostgres });
+  return {
+    enqueue: (payloads, delayMs) => shop.database('shop').enqueueAll(Work, payloads, { delayMs }),
+    async serverCpuUs() {
+      const own = sql<{
+        pid: number;
+      }>`SELECT pid FROM pg_stat_activity WHERE datname = current_database()`;
+      const { rows } = await own.execute(shop.database('shop'));
+      return rows.reduce((sum, { pid }) => sum + cpuUsOf(pid), 0);
+    },
+    stop: () => shop.stop(),
   };
 }

@@ -64,6 +64,12 @@ export const proofFolders: readonly string[] = [
 
 /** Folders whose behaviour tests use them as an application does, through a folder of a later row. */
 export const testedThrough: Readonly<Record<string, readonly string[]>> = {
+  'application/background': [
+    'application/api',
+    'application/events',
+    'application/jobs',
+    'application/transactions',
+  ],
   'application/events': ['application/api'],
   'application/jobs': ['application/api'],
   'application/transactions': ['application/api'],

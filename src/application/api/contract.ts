@@ -67,6 +67,11 @@ export interface Operation {
    */
   readonly idempotencyKey?: ((input: never) => string | number) | 'header' | undefined;
   /**
+   * What a repetition must share with the first request. With `key` its input and headers may differ,
+   * as those of a webhook that is delivered again do. The default is `request`.
+   */
+  readonly idempotencyMatch?: 'request' | 'key' | undefined;
+  /**
    * Declares that the handler is safe to repeat, even while it is still running. By default GET is, and PUT
    * and DELETE are repeated only after a lost connection or a failure response.
    */

@@ -101,6 +101,7 @@ function optionsProblem(options: ApiOptions): string | undefined {
 
 const operationOptions = [
   ...['http', 'auth', 'input', 'output', 'status', 'errors', 'invalidStatus', 'headers', 'cookies'],
+  'idempotencyMatch',
   ...['responseHeaders', 'stream', 'cursor', 'upload', 'download', 'rawBody', 'idempotencyKey'],
   ...['ignoresBody', 'inputIn', 'abortable', 'idempotent', 'timeoutMs', 'summary', 'callers'],
 ];
@@ -123,6 +124,10 @@ function routeProblem({ name, path, params, auth, operation }: Binding): string 
   if (params.length > 0 && input === undefined) return `needs an input with the field ${params[0]}`;
   if (key !== undefined && key !== 'header' && typeof key !== 'function') {
     return "needs idempotencyKey to be 'header' or a function of the input";
+  }
+  const match = operation.idempotencyMatch;
+  if (match !== undefined && (key === undefined || !['request', 'key'].includes(match))) {
+    return "needs an idempotencyKey beside idempotencyMatch, which is 'request' or 'key'";
   }
   if (!(timeoutMs > 0 && timeoutMs <= limits.timeoutMsMax)) {
     return `needs a timeoutMs from 1 to ${limits.timeoutMsMax}, not ${timeoutMs}`;

@@ -95,6 +95,15 @@ export interface Implementation<
     A3,
     A4
   >;
+  /**
+   * Keeps idempotency keys apart by more than operation and user, for example by tenant. It runs after the
+   * middleware. Null stands for a request that belongs to no tenant.
+   */
+  idempotencyScope?(
+    context: NoInfer<
+      Scope<Uses, Tables, Env, Sagas, State> & Omit<MiddlewareContext<Who>, 'response'> & A1 & A2 & A3 & A4
+    >,
+  ): string | number | null | Promise<string | number | null>;
   /** Formats the body of every error response, except for typed clients. */
   readonly errorBody?: ((error: ApiErrorResponse) => unknown) | undefined;
   // One NoInfer around all of `Handlers` would hide what the options above add to the context.
@@ -232,6 +241,9 @@ function check(api: Api, options: OpenOptions): void {
   }
   if (!Array.isArray(middleware) || middleware.some((each) => typeof each !== 'function')) {
     refuse(`The middleware of ${api.name} must be a list of functions.`);
+  }
+  if (options.idempotencyScope !== undefined && typeof options.idempotencyScope !== 'function') {
+    refuse(`idempotencyScope of ${api.name} must be a function, such as ({ tenant }) => tenant.`);
   }
   if (!(idempotencyRetentionMs > 0 && Number.isFinite(idempotencyRetentionMs))) {
     refuse(`idempotencyRetentionMs must be a positive number, not ${idempotencyRetentionMs}.`);

@@ -23,6 +23,8 @@ export const limits = {
   notificationTimeoutMs: 2_000,
   /** A watcher wakes after this long without a notification, in case one was lost. */
   notificationLostMs: 30_000,
+  /** The longest random pause before a handler with a key in a header runs again after a conflict. */
+  rerunSpreadMsMax: 500,
 } as const;
 
 /** Bounds of streams, apart from the others because a browser loads them. */

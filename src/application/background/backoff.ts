@@ -3,14 +3,25 @@ import type { Host } from '../../foundation/host/index.ts';
 const causesMax = 8;
 const retryAfterMsMax = 7 * 24 * 3_600_000;
 
-/** The pause doubles with each earlier failure, from 1 s up to 1 hour by default. Up to 10 % is added. */
+export interface BackoffPolicy {
+  /** The first pause, 1 s by default. It doubles each time up to `backoffMsMax`, 1 hour by default. */
+  readonly backoffMs?: number | undefined;
+  readonly backoffMsMax?: number | undefined;
+  /** The range of the random factor that is applied to a pause. By default up to 10 % is added. */
+  readonly jitter?: { readonly min: number; readonly max: number } | undefined;
+}
+
+/** Returns the pause after a failure, which is at least what the error asks for. */
 export function pauseMsAfter(
   { earlierCount, error }: { readonly earlierCount: number; readonly error: unknown },
-  options: { readonly backoffMs?: number | undefined; readonly backoffMsMax?: number | undefined },
+  policy: BackoffPolicy,
   { clock, random }: Pick<Host, 'clock' | 'random'>,
 ): number {
-  const { backoffMs = 1_000, backoffMsMax = Math.max(backoffMs, 3_600_000) } = options;
-  const pauseMs = Math.min(backoffMs * 2 ** earlierCount, backoffMsMax) * (1 + random.fraction() / 10);
+  const { backoffMs = 1_000, backoffMsMax = Math.max(backoffMs, 3_600_000) } = policy;
+  const { min, max } = policy.jitter ?? { min: 1, max: 1.1 };
+
+  const factor = min + random.fraction() * (max - min);
+  const pauseMs = Math.min(backoffMs * 2 ** earlierCount, backoffMsMax) * factor;
   return Math.ceil(Math.max(pauseMs, retryAfterMsOf(error, clock.wallMs())));
 }
 

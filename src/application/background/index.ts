@@ -1,6 +1,14 @@
-/** What the background work of jobs and transactions shares. */
+/** What jobs, consumers and sagas share. */
 
-export { pauseMsAfter, retryAfterMsOf } from './backoff.ts';
+export { type BackoffPolicy, pauseMsAfter, retryAfterMsOf } from './backoff.ts';
 export { Batcher } from './batcher.ts';
+export { type Drainable, drainWithService } from './drain.ts';
+export {
+  checkHandler,
+  checkWholeNumber,
+  refuseDefinition,
+  sharesTransaction,
+  unknownOptions,
+} from './options.ts';
 export { Poller } from './poller.ts';
 export { settlesWithin } from './settles.ts';

@@ -39,6 +39,7 @@ export const limits = {
   backoffMs: 500,
   timeoutMs: 30_000,
   backoffMsMax: 300_000,
+  jitter: { min: 0.75, max: 1.25 },
   partitionsMax: 64,
   /** An instance that has not renewed its membership for `memberLeaseMs` loses its partitions. */
   heartbeatMs: 1_000,

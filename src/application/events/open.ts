@@ -1,9 +1,10 @@
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { RequestOptions } from '../../network/calls/index.ts';
+import { drainWithService } from '../background/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { consumerStatus } from './consumer/dead-letters.ts';
-import { joinGroup } from './consumer/group.ts';
+import { ConsumerGroup } from './consumer/group.ts';
 import { trimReceipts } from './consumer/receipts.ts';
 import type { WorkerParts } from './consumer/worker.ts';
 import { eventEndpoints } from './endpoints.ts';
@@ -34,23 +35,27 @@ export async function open(
   const { publishes = [], eventRetentionMs = limits.retentionMs } = options;
   const { database, host, log } = scope;
   const plans = planConsumers(service, options);
+  for (const warning of plans.flatMap(({ warnings }) => warnings)) log.warn(warning);
+
   await migrate(database);
   const metrics = eventMetrics(scope);
   const producer = publishes.length === 0 ? undefined : await Producer.open(service, publishes, scope);
+
   // Long polls get their own client. They would distort the latency by which other calls are balanced.
   const needsClient = plans.length > 0 && host.isSimulated !== true;
   const calls = needsClient
     ? (await import('../../network/calls/index.ts')).createCalls({ host, discovery: scope.discovery })
     : undefined;
   const pull = puller((...request) => (calls ?? scope.calls).request(...request), scope);
-  const group = plans.length === 0 ? undefined : await joinGroup(plans, { service, scope, metrics, pull });
+  const group =
+    plans.length === 0 ? undefined : await ConsumerGroup.join(plans, { service, scope, metrics, pull });
+
   const status = async (): Promise<EventsStatus> => ({
     log: await producer?.status(),
     consumers: await Promise.all(plans.map((plan) => consumerStatus(service, plan, scope))),
   });
   const warn = (error: unknown): void => log.warn({ status: 'event upkeep failed', error });
   const tasks = [
-    group,
     group &&
       repeat(host.clock, limits.trimMs, (signal) => trimReceipts(service, scope, signal).catch(warn)),
     repeat(host.clock, limits.upkeepMs, async () => {
@@ -62,13 +67,17 @@ export async function open(
         producer.trim(eventRetentionMs).catch(warn),
       ),
   ];
-  let closed: Promise<void> | undefined;
-  const close = (): Promise<void> => {
-    producer?.close();
-    closed ??= Promise.all(tasks.map((task) => task?.close())).then(() => calls?.close());
-    return closed;
-  };
-  scope.onDrain(() => void close());
+
+  const close = drainWithService(scope, {
+    finish() {
+      producer?.close();
+      return Promise.all([group?.finish(), ...tasks.map((task) => task?.close())]);
+    },
+    async release() {
+      await group?.release();
+      await calls?.close();
+    },
+  });
   return { endpoints: eventEndpoints({ service, producer, status }, scope), close };
 }
 

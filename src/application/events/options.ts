@@ -1,5 +1,11 @@
-import { HoldfastError } from '../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
+import {
+  type BackoffPolicy,
+  checkHandler,
+  checkWholeNumber,
+  refuseDefinition,
+  unknownOptions,
+} from '../background/index.ts';
 import type { EventType, Received } from './event.ts';
 import { limits } from './limits.ts';
 
@@ -12,6 +18,11 @@ export interface Consumer<On, Context, Tables = AnyTables> {
     event: Received<On>,
     context: Context & { readonly tx: Transaction<Tables> },
   ) => unknown;
+  /**
+   * Lets several quick calls of `handle` run in one transaction, which saves commits. Each then sees the
+   * settings, role and locks of those before it. The default is false on PostgreSQL, and true on SQLite.
+   */
+  readonly shareTransaction?: boolean | undefined;
   /** Runs outside a transaction, at least once. It is for calls to other systems. */
   readonly effect?: (event: Received<On>, context: Context) => unknown;
   /** Keys are spread over this many partitions, which the instances share. 1 by default; it cannot change. */
@@ -45,8 +56,11 @@ export interface ConsumerPlan {
   readonly run: (event: Received<EventType>, context: object) => unknown;
   readonly partitions: number;
   readonly attemptsMax: number;
-  readonly backoffMs: number;
+  readonly backoff: BackoffPolicy;
   readonly timeoutMs: number;
+  readonly shareTransaction: boolean | undefined;
+  /** Mistakes that do not stop the service from starting. */
+  readonly warnings: readonly string[];
 }
 
 /** @internal */
@@ -57,42 +71,67 @@ export const usesEvents = ({ publishes, consumers }: AnyEventOptions): boolean =
 export function planConsumers(service: string, options: AnyEventOptions): ConsumerPlan[] {
   const { publishes = [], consumers = {}, eventRetentionMs = limits.retentionMs } = options;
   const foreign = publishes.find(({ source }) => source !== service);
-  if (foreign !== undefined)
-    refuse(`${service} cannot publish ${foreign.name}: its name must start with "${service}.".`);
-  whole('eventRetentionMs', eventRetentionMs, Number.MAX_SAFE_INTEGER);
-  return Object.entries(consumers).map(([name, consumer]) => {
-    const { on, handle, effect, partitions = 1, attemptsMax = limits.attemptsMax } = consumer;
-    const { backoffMs = limits.backoffMs, timeoutMs = limits.timeoutMs } = consumer;
-    const types = [on].flat();
-    const [run, source] = [handle ?? effect, types[0]?.source];
-    if (!/^[\w-]{1,63}$/.test(name))
-      refuse(`A consumer's name must be letters, digits and dashes, not "${name}".`);
-    if (source === undefined || types.some((type) => type?.source !== source)) {
-      refuse(
-        `The consumer ${name} needs "on" with events of one service: add a consumer for each other one.`,
-      );
-    }
-    if (typeof run !== 'function' || (handle && effect))
-      refuse(`The consumer ${name} needs either handle or effect.`);
-    return {
-      name,
-      source,
-      types: new Map(types.map((type) => [type.name, type])),
-      isTransactional: handle !== undefined,
-      run: run as ConsumerPlan['run'],
-      partitions: whole(`partitions of ${name}`, partitions, limits.partitionsMax),
-      attemptsMax: whole(`attemptsMax of ${name}`, attemptsMax, 1_000_000),
-      backoffMs: whole(`backoffMs of ${name}`, backoffMs, limits.backoffMsMax),
-      timeoutMs: whole(`timeoutMs of ${name}`, timeoutMs, 3_600_000),
-    };
-  });
+  if (foreign !== undefined) {
+    refuseDefinition(`${service} cannot publish ${foreign.name}: its name must start with "${service}.".`);
+  }
+  checkWholeNumber('eventRetentionMs', eventRetentionMs, Number.MAX_SAFE_INTEGER);
+
+  return Object.entries(consumers).map(([name, consumer]) => planConsumer(name, consumer));
 }
 
-function whole(what: string, value: number, max: number): number {
-  if (Number.isInteger(value) && value >= 1 && value <= max) return value;
-  return refuse(`${what} must be a whole number from 1 to ${max}, not ${value}.`);
-}
+const consumerOptions = [
+  'on',
+  'handle',
+  'effect',
+  'shareTransaction',
+  'partitions',
+  'attemptsMax',
+  'backoffMs',
+  'timeoutMs',
+];
 
-function refuse(text: string): never {
-  throw new HoldfastError('invalid_argument', text);
+function planConsumer(
+  name: string,
+  consumer: Consumer<EventType | readonly EventType[], never>,
+): ConsumerPlan {
+  const subject = `The consumer ${name}`;
+  if (!/^[\w-]{1,63}$/.test(name)) {
+    refuseDefinition(`A consumer's name must be letters, digits and dashes, not "${name}".`);
+  }
+
+  const types = [consumer.on].flat();
+  const source = types[0]?.source;
+  if (source === undefined || types.some((type) => type?.source !== source)) {
+    refuseDefinition(
+      `${subject} needs "on" with events of one service: add a consumer for each other one.`,
+    );
+  }
+  checkHandler(subject, consumer);
+
+  const {
+    handle,
+    effect,
+    shareTransaction,
+    partitions = 1,
+    attemptsMax = limits.attemptsMax,
+    backoffMs = limits.backoffMs,
+    timeoutMs = limits.timeoutMs,
+  } = consumer;
+  return {
+    name,
+    source,
+    types: new Map(types.map((type) => [type.name, type])),
+    isTransactional: handle !== undefined,
+    shareTransaction,
+    run: (handle ?? effect) as ConsumerPlan['run'],
+    partitions: checkWholeNumber(`partitions of ${name}`, partitions, limits.partitionsMax),
+    attemptsMax: checkWholeNumber(`attemptsMax of ${name}`, attemptsMax, 1_000_000),
+    backoff: {
+      backoffMs: checkWholeNumber(`backoffMs of ${name}`, backoffMs, limits.backoffMsMax),
+      backoffMsMax: limits.backoffMsMax,
+      jitter: limits.jitter,
+    },
+    timeoutMs: checkWholeNumber(`timeoutMs of ${name}`, timeoutMs, 3_600_000),
+    warnings: unknownOptions(subject, consumer, consumerOptions),
+  };
 }

@@ -1,6 +1,11 @@
 import { type AccessMode, type Generated, type Kysely, type RawBuilder, sql } from 'kysely';
 import type { Random } from '../../foundation/host/index.ts';
-import type { Database, Migrations } from '../../storage/database/index.ts';
+import {
+  bookkeeping,
+  type Database,
+  type Migrations,
+  type Queryable,
+} from '../../storage/database/index.ts';
 
 /** Services may share a database, so every row names its service. */
 export interface Tables {
@@ -65,9 +70,7 @@ export interface Partition {
   part: number;
 }
 
-/** Gives access to these tables without the application's Kysely plugins. */
-export const ownTables = (db: { withoutPlugins(): unknown }): Kysely<Tables> =>
-  db.withoutPlugins() as Kysely<Tables>;
+export const ownTables = (from: Queryable): Kysely<Tables> => bookkeeping(from);
 
 /** Runs a transaction that orders itself by row locks, so it needs no serializable isolation. */
 export function inTransaction<T>(

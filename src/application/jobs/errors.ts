@@ -1,9 +1,6 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 
-/** Throws the error for a mistake in a job or schedule definition. */
-export function refuse(text: string): never {
-  throw new HoldfastError('invalid_argument', text);
-}
+export { refuseDefinition as refuse } from '../background/index.ts';
 
 /** The error for a mistake in a call by the program. The client is not at fault and sees no details. */
 export const misuse = (text: string): HoldfastError => new HoldfastError('internal', text);

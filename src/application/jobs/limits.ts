@@ -46,13 +46,12 @@ export const limits = {
    */
   suspectAfter: 2,
   interruptionsMax: 4,
-  /** A stopping instance lets its attempts finish for this long, and then waits for them to abort. */
-  finishMs: 5_000,
+  /** A stopping instance waits this long for the attempts that it has aborted. */
   abortMs: 500,
 
-  /** A transaction takes further jobs for this long, which bounds how long it holds locks. */
+  /** A shared transaction takes further jobs for this long, which bounds how long it holds locks. */
   batchMs: 25,
-  /** On PostgreSQL, another transaction begins when all that are open have taken this long. */
+  /** On PostgreSQL, another shared transaction begins when all that are open have taken this long. */
   slowBatchMs: 50,
   transactionsMax: 4,
 

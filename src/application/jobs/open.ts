@@ -1,4 +1,4 @@
-import { Poller } from '../background/index.ts';
+import { drainWithService, Poller } from '../background/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { jobEndpoints } from './endpoints.ts';
 import { Enqueuer } from './enqueue.ts';
@@ -46,11 +46,12 @@ export async function open(options: AnyJobOptions, scope: ServiceContext): Promi
       if (isSmall) counting.within(limits.metricsMs);
     },
   );
+  const drain = drainWithService(scope, worker);
   const close = (): Promise<void> => {
     counting.close();
-    return worker.close();
+    return drain();
   };
-  scope.onDrain(close);
+
   return {
     endpoints: jobEndpoints({ plans, store, enqueuer, context: scope, poll: () => worker.poll() }),
     start() {

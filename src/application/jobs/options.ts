@@ -1,5 +1,6 @@
 import { isSchema } from '../../foundation/schema/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
+import { checkHandler, checkWholeNumber, unknownOptions } from '../background/index.ts';
 import { refuse } from './errors.ts';
 import { checkName, type Job, type JobType, type ScheduledRun } from './job.ts';
 import { limits } from './limits.ts';
@@ -16,6 +17,11 @@ interface Work<Given, Context, Tables> {
     job: Given,
     context: Context & Abortable & { readonly tx: Transaction<Tables> },
   ) => unknown;
+  /**
+   * Lets several quick calls of `handle` run in one transaction, which saves commits. Each then sees the
+   * settings, role and locks of those before it. The default is false on PostgreSQL, and true on SQLite.
+   */
+  readonly shareTransaction?: boolean | undefined;
   /** Runs outside a transaction, at least once. It is for calls to other systems. */
   readonly effect?: (job: Given, context: Context & Abortable) => unknown;
   /** Failed attempts after which the job becomes a dead letter. The default is 25, about 13 hours. */
@@ -75,6 +81,7 @@ export interface QueuePlan
   readonly type?: JobType;
   readonly timing?: Timing;
   readonly isTransactional: boolean;
+  readonly shareTransaction: boolean | undefined;
   readonly run: (job: Job | ScheduledRun, context: object) => unknown;
   readonly attemptsMax: number;
   readonly backoffMs: number | undefined;
@@ -87,7 +94,15 @@ export interface QueuePlan
 export const usesJobs = ({ jobs, schedules }: AnyJobOptions): boolean =>
   jobs !== undefined || schedules !== undefined;
 
-const workKeys = ['handle', 'effect', 'attemptsMax', 'backoffMs', 'backoffMsMax', 'timeoutMs'];
+const workKeys = [
+  'handle',
+  'effect',
+  'shareTransaction',
+  'attemptsMax',
+  'backoffMs',
+  'backoffMsMax',
+  'timeoutMs',
+];
 const jobKeys = [...workKeys, 'on', 'concurrency', 'groupConcurrency', 'instanceConcurrency', 'rate'];
 const scheduleKeys = [...workKeys, 'cron', 'timeZone', 'everyMs', 'catchUp', 'overlap'];
 
@@ -110,14 +125,14 @@ function planJob(label: string, handler: JobHandler<JobType, never>): QueuePlan 
   if (groupConcurrency !== undefined && type.group === undefined)
     refuse(`groupConcurrency of ${name} needs a group: defineJob(name, schema, { group }).`);
   for (const [what, value] of Object.entries({ concurrency, groupConcurrency }))
-    if (value !== undefined) whole(`${what} of ${name}`, value, Number.MAX_SAFE_INTEGER);
+    if (value !== undefined) checkWholeNumber(`${what} of ${name}`, value, Number.MAX_SAFE_INTEGER);
   if (rate !== undefined) {
-    whole(`rate.count of ${name}`, rate.count, Number.MAX_SAFE_INTEGER);
-    whole(`rate.perMs of ${name}`, rate.perMs, limits.durationMsMax);
+    checkWholeNumber(`rate.count of ${name}`, rate.count, Number.MAX_SAFE_INTEGER);
+    checkWholeNumber(`rate.perMs of ${name}`, rate.perMs, limits.durationMsMax);
   }
   const { instanceConcurrency = Math.min(concurrency ?? limits.instanceConcurrency, limits.batchMax) } =
     handler;
-  whole(`instanceConcurrency of ${name}`, instanceConcurrency, limits.batchMax);
+  checkWholeNumber(`instanceConcurrency of ${name}`, instanceConcurrency, limits.batchMax);
   return { ...work, type, concurrency, groupConcurrency, rate, instanceConcurrency };
 }
 
@@ -126,7 +141,8 @@ function planSchedule(name: string, schedule: Schedule<never>): QueuePlan {
   const work = planWork(name, schedule, scheduleKeys);
   if (everyMs === undefined ? typeof cron !== 'string' : (cron ?? timeZone) !== undefined)
     refuse(`The schedule ${name} needs either cron, with an optional timeZone, or everyMs.`);
-  if (everyMs !== undefined) whole(`everyMs of ${name}`, everyMs, 100 * limits.durationMsMax, 100);
+  if (everyMs !== undefined)
+    checkWholeNumber(`everyMs of ${name}`, everyMs, 100 * limits.durationMsMax, 100);
   if (!['latest', 'all', 'none'].includes(catchUp))
     refuse(`catchUp of ${name} must be "latest", "all" or "none", not "${catchUp}".`);
   if (!['wait', 'skip', 'allow'].includes(overlap))
@@ -141,23 +157,32 @@ function planSchedule(name: string, schedule: Schedule<never>): QueuePlan {
 
 function planWork(name: string, work: Work<never, never, AnyTables>, keys: readonly string[]) {
   checkName(name);
-  const unknown = Object.keys(work).find((key) => !keys.includes(key));
-  if (unknown !== undefined) refuse(`${name} has no option ${unknown}. It takes ${keys.join(', ')}.`);
-  const { handle, effect, attemptsMax = limits.attemptsMax, backoffMs, backoffMsMax } = work;
-  const { timeoutMs = handle ? limits.handleTimeoutMs : limits.effectTimeoutMs } = work;
-  const run = handle ?? effect;
-  if (typeof run !== 'function' || (handle && effect)) refuse(`${name} needs either handle or effect.`);
-  if (attemptsMax !== Number.POSITIVE_INFINITY) whole(`attemptsMax of ${name}`, attemptsMax, 1_000_000);
-  for (const [what, value] of Object.entries({ backoffMs, backoffMsMax, timeoutMs }))
-    if (value !== undefined) whole(`${what} of ${name}`, value, limits.durationMsMax);
-  return {
-    ...{ name, attemptsMax, backoffMs, backoffMsMax, timeoutMs },
-    isTransactional: handle !== undefined,
-    run: run as QueuePlan['run'],
-  };
-}
+  const [unknown] = unknownOptions(name, work, keys);
+  if (unknown !== undefined) refuse(unknown);
+  checkHandler(name, work);
 
-function whole(what: string, value: number, max: number, min = 1): void {
-  if (!(Number.isInteger(value) && value >= min && value <= max))
-    refuse(`${what} must be a whole number from ${min} to ${max}, not ${value}.`);
+  const {
+    handle,
+    effect,
+    shareTransaction,
+    attemptsMax = limits.attemptsMax,
+    backoffMs,
+    backoffMsMax,
+  } = work;
+  const { timeoutMs = handle ? limits.handleTimeoutMs : limits.effectTimeoutMs } = work;
+  if (attemptsMax !== Number.POSITIVE_INFINITY)
+    checkWholeNumber(`attemptsMax of ${name}`, attemptsMax, 1_000_000);
+  for (const [what, value] of Object.entries({ backoffMs, backoffMsMax, timeoutMs }))
+    if (value !== undefined) checkWholeNumber(`${what} of ${name}`, value, limits.durationMsMax);
+
+  return {
+    name,
+    attemptsMax,
+    backoffMs,
+    backoffMsMax,
+    timeoutMs,
+    shareTransaction,
+    isTransactional: handle !== undefined,
+    run: (handle ?? effect) as QueuePlan['run'],
+  };
 }

@@ -1,5 +1,10 @@
 import { CompiledQuery, type Kysely } from 'kysely';
-import type { AnyTables, Database } from '../../storage/database/index.ts';
+import {
+  type AnyTables,
+  bookkeeping,
+  type Database,
+  type Queryable,
+} from '../../storage/database/index.ts';
 import { migrationsFor } from './schema.ts';
 
 /** Runs a statement. `:name` stands for `values.name`, and `:service` for the service. */
@@ -14,6 +19,8 @@ export class Store {
   readonly database: Database<AnyTables>;
   /** Runs a statement outside a transaction. */
   readonly query: Query;
+  /** Like `query`, but ahead of the statements that wait for a connection. */
+  readonly leaseQuery: Query;
   /** Ends a `SELECT` of rows that are about to be changed, and leaves out those that others are changing. */
   readonly skipLocked: string;
   /** The SQL for a row's physical location, by which a statement finds the row again without an index. */
@@ -33,10 +40,14 @@ export class Store {
     this.place = this.isSqlite ? 'rowid' : 'ctid';
     this.#service = service;
     this.query = this.within(database);
+    this.leaseQuery = this.#queryOn(bookkeeping(database, 'lease'));
   }
 
-  within(tx: { withoutPlugins(): unknown }): Query {
-    const plain = tx.withoutPlugins() as Kysely<AnyTables>;
+  within(tx: Queryable): Query {
+    return this.#queryOn(bookkeeping(tx));
+  }
+
+  #queryOn(plain: Kysely<AnyTables>): Query {
     return async <Row>(text: string, values: Readonly<Record<string, unknown>> = {}) => {
       const parameters: unknown[] = [];
       const numbered = text.replace(/:([a-z]\w*)/g, (_, name: string) => {
@@ -56,19 +67,17 @@ export class Store {
     const builder = this.database.transaction().setIsolationLevel('read committed');
     return builder.execute(async (tx) => {
       const query = this.within(tx);
-      await this.preferIndexes(query);
+      await this.#preferIndexes(query);
       return work(query);
     });
   }
 
-  /**
-   * PostgreSQL's statistics of a queue are usually outdated, and a scan in a serializable transaction would
-   * conflict with every other one. The settings last until the transaction ends.
-   */
-  async preferIndexes(query: Query): Promise<void> {
+  /** PostgreSQL's statistics of a queue are usually outdated. The settings end with the transaction. */
+  async #preferIndexes(query: Query): Promise<void> {
     if (this.isSqlite) return;
-    await query(`SELECT set_config('enable_seqscan', 'off', true), set_config('enable_sort', 'off', true),
-      set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true)`);
+    await query(
+      "SELECT set_config('enable_sort', 'off', true), set_config('enable_bitmapscan', 'off', true)",
+    );
   }
 
   /** Locks a queue's row, which orders the claims against its limits and the runs of a schedule. */

@@ -2,6 +2,7 @@ import type { StandardSchemaV1 } from '@standard-schema/spec';
 import type { Arrived, Json, Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
+import { unknownOptions } from '../background/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import type { Failure, StepKind } from './core/record.ts';
 import { limits } from './limits.ts';
@@ -27,7 +28,7 @@ export interface StepOptions<Context> {
   readonly attemptsMax?: number | undefined;
   /**
    * The pause after a failure doubles from `backoffMs` up to `backoffMsMax`. With either set, they default
-   * to 1 s and 1 hour as for a job, and Retry-After is honoured. Otherwise they are 100 ms and 5 s.
+   * to 1 s and 1 hour as for a job. Otherwise they are 100 ms and 5 s. Retry-After is honoured.
    */
   readonly backoffMs?: number | undefined;
   readonly backoffMsMax?: number | undefined;
@@ -78,10 +79,16 @@ export type StepDefinition = { readonly name: string; readonly kind: StepKind } 
     ParticipantCall<Any> & {
       readonly waitMs: Duration<Any>;
       readonly payload: StandardSchemaV1 | undefined;
+      /** Mistakes that do not stop the service from starting. */
+      readonly warnings: readonly string[];
     }
 >;
 
 type Duration<Context> = number | ((context: Context) => number);
+
+const stepOptions = ['when', 'pivot', 'attemptsMax', 'backoffMs', 'backoffMsMax', 'timeoutMs'];
+const codeOptions = ['run', 'compensate', 'result', 'isRefusalConclusive', ...stepOptions];
+const remoteOptions = ['service', 'action', 'input', ...stepOptions];
 
 declare const types: unique symbol;
 
@@ -134,7 +141,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     name: Name,
     step: CodeStep<Given<Seen, Results, Context>, Result, Declared>,
   ): Saga<Input, With<Results, Name, Stored<Result, Declared>>, Context, Seen, Signals> {
-    return this.#add({ ...step, name, kind: 'step' });
+    return this.#add({ ...step, name, kind: 'step', warnings: this.#unknown(name, step, codeOptions) });
   }
 
   /** Adds a transaction on this service's database. It commits with the saga's progress, so exactly once. */
@@ -142,7 +149,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     name: Name,
     step: CodeStep<Given<Seen, Results, Context> & { readonly tx: TxOf<Context> }, Result, Declared>,
   ): Saga<Input, With<Results, Name, Stored<Result, Declared>>, Context, Seen, Signals> {
-    return this.#add({ ...step, name, kind: 'local' });
+    return this.#add({ ...step, name, kind: 'local', warnings: this.#unknown(name, step, codeOptions) });
   }
 
   /** Adds an action of a participant, which takes effect exactly once and has its own compensation. */
@@ -150,7 +157,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     name: Name,
     step: ParticipantCall<Given<Seen, Results, Context>> & StepOptions<Given<Seen, Results, Context>>,
   ): Saga<Input, With<Results, Name, unknown>, Context, Seen, Signals> {
-    return this.#add({ ...step, name, kind: 'remote' });
+    return this.#add({ ...step, name, kind: 'remote', warnings: this.#unknown(name, step, remoteOptions) });
   }
 
   /** Adds a durable timer, in milliseconds. */
@@ -176,7 +183,12 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     With<Signals, Name, Payload>
   > {
     const { timeoutMs = Number.POSITIVE_INFINITY, payload } = options;
-    return this.#add({ name, kind: 'signal', waitMs: timeoutMs, payload });
+    const warnings = this.#unknown(name, options, ['timeoutMs', 'payload']);
+    return this.#add({ name, kind: 'signal', waitMs: timeoutMs, payload, warnings });
+  }
+
+  #unknown(step: string, given: object, known: readonly string[]): string[] {
+    return unknownOptions(`The step ${step} of ${this.name}`, given ?? {}, known);
   }
 
   #add(step: StepDefinition): Saga<Input, Any, Context, Seen, Any> {

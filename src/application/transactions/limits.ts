@@ -16,7 +16,7 @@ export const limits = {
   batchLengthMax: 128,
   /** Transactions that one coordinator executes at once. Further ones wait in the log. */
   runsMax: 1_024,
-  /** How long a stopping coordinator lets its transactions continue. */
+  /** After the drain, how long the steps that its last requests have begun may continue. */
   closeMs: 1_000,
 
   /** Defaults for one attempt at a step in this process, and at a participant. */
@@ -31,6 +31,8 @@ export const limits = {
   backoffMsMin: 100,
   backoffMsMax: 5_000,
   stuckRetryMs: 30_000,
+  /** The platform suggests this pause to clients for any lock or outage. A step may try again sooner. */
+  generalRetryAfterMs: 1_000,
 
   /** How long a caller waits for an outcome or a lock when its request has no deadline. */
   outcomeWaitMs: 30_000,

@@ -1,8 +1,9 @@
 import type { DatabaseConnection, QueryResult } from 'kysely';
 import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { BeginOptions, Engine, Result, Session, Statement } from './engine.ts';
+import { isTransientFailure } from './errors.ts';
 import { type Operation, operationOf } from './operation.ts';
-import { isApplicationWrite, replacedAttemptError } from './replaced-attempt.ts';
+import { replacedAttemptError } from './replaced-attempt.ts';
 import { type DatabaseHost, withRetries } from './retry.ts';
 import type { DatabaseTelemetry } from './telemetry.ts';
 import type { Catalog } from './values/catalog.ts';
@@ -28,11 +29,14 @@ export interface ConnectionOptions extends Pick<BeginOptions, 'kind'> {
 
 /** Holds a real connection only during a transaction, so that a retry can go to another server. */
 export class Connection implements DatabaseConnection {
+  /** A conflict or a lost connection. A transaction that is retried must then run again, savepoint or not. */
+  transientFailure: Error | undefined;
   readonly #options: ConnectionOptions;
+  #isRetried = false;
   #session: Session | undefined;
   /** A failed statement fails the whole transaction on both engines, even if the caller catches it. */
   #failure: unknown;
-  #hasApplicationWrite = false;
+  #hasHandlerStatement = false;
   /** The catalog to restore if a transaction that changed the schema does not commit. */
   #tablesBefore: Catalog['tables'] | undefined;
 
@@ -43,7 +47,8 @@ export class Connection implements DatabaseConnection {
   executeQuery<R>(statement: Statement): Promise<QueryResult<R>> {
     const { host, telemetry } = this.#options;
     const operation = operationOf(statement.sql);
-    this.#hasApplicationWrite ||= isApplicationWrite(statement, operation.kind);
+    // The platform's own writes may be batched for many requests, so one request must not cancel them.
+    this.#hasHandlerStatement ||= statement.bookkeeping === undefined;
     const session = this.#session;
     const run = (): Promise<Result> =>
       session === undefined
@@ -66,6 +71,7 @@ export class Connection implements DatabaseConnection {
       settings.isolationLevel === 'snapshot' ? 'repeatable read' : settings.isolationLevel;
     const session = await engine.begin({ ...settings, ...(isolationLevel && { isolationLevel }), kind });
     this.#session = session;
+    this.#isRetried = settings.isRetried === true;
     if (skipsCatalog || (kind !== 'migration' && kind !== 'rebuild')) return;
     // Another instance may have applied the previous migration.
     await catalog
@@ -77,10 +83,11 @@ export class Connection implements DatabaseConnection {
   }
 
   async commit(): Promise<void> {
-    if (this.#hasApplicationWrite) this.#failure ??= replacedAttemptError();
-    if (this.#failure !== undefined) {
+    if (this.#hasHandlerStatement) this.#failure ??= replacedAttemptError();
+    const failure = this.transientFailure ?? this.#failure;
+    if (failure !== undefined) {
       await this.rollback();
-      throw this.#failure;
+      throw failure;
     }
     const session = must(this.#session, 'a transaction to commit');
     this.#session = undefined;
@@ -102,12 +109,15 @@ export class Connection implements DatabaseConnection {
       const result = await this.#send(statement, (bound) => session.query(bound));
       if (changesSchema(name) && !this.#options.skipsCatalog) {
         this.#tablesBefore ??= this.#options.catalog.tables;
-        await this.#options.catalog.load((select) => session.query(select));
+        // All handlers share the catalog, so it must not follow the search path of one.
+        const bookkeeping = this.#options.kind === 'migration' ? undefined : 'ordinary';
+        await this.#options.catalog.load((select) => session.query({ ...select, bookkeeping }));
       }
       this.#failure = undefined;
       return result;
     } catch (error) {
       this.#failure = error;
+      if (this.#isRetried && isTransientFailure(error)) this.transientFailure ??= error;
       throw error;
     }
   }
@@ -133,7 +143,8 @@ export class Connection implements DatabaseConnection {
       return result;
     }
     // An explicit transaction has an id, by which a lost response to its commit can be resolved.
-    const session = await engine.begin({ isolationLevel: 'read committed', isRetried: true });
+    const isUrgent = statement.bookkeeping === 'lease';
+    const session = await engine.begin({ isolationLevel: 'read committed', isRetried: true, isUrgent });
     const result = await this.#send(statement, (bound) => session.query(bound)).catch(
       async (error: unknown) => {
         await session.rollback();
@@ -141,7 +152,7 @@ export class Connection implements DatabaseConnection {
       },
     );
 
-    const replaced = this.#hasApplicationWrite ? replacedAttemptError() : undefined;
+    const replaced = this.#hasHandlerStatement ? replacedAttemptError() : undefined;
     if (replaced !== undefined) {
       await session.rollback();
       throw replaced;
@@ -155,7 +166,9 @@ export class Connection implements DatabaseConnection {
     const { engine, catalog, differences } = this.#options;
     const bound = bindParameters(statement, engine.system, catalog.bindsFloats);
     if (statement.rawRows !== undefined) return send({ ...bound, rawRows: statement.rawRows });
-    const result = await send(bound);
+
+    const { bookkeeping } = statement;
+    const result = await send(bookkeeping === undefined ? bound : { ...bound, bookkeeping });
     convertComputed(result, statement.sql, engine.system, catalog);
     differences?.check(statement, result);
     return result;

@@ -1,10 +1,15 @@
 import type { QueryResult, TransactionSettings } from 'kysely';
 
+/** A statement that keeps a `lease` does not wait behind the application's statements. */
+export type BookkeepingKind = 'ordinary' | 'lease';
+
 export interface Statement {
   readonly sql: string;
   readonly parameters: readonly unknown[];
   /** For a library that converts values itself. Arrays keep columns of the same name apart. */
   readonly rawRows?: 'arrays' | 'objects' | undefined;
+  /** Set if the statement is the platform's own, and must not depend on a handler's settings. */
+  readonly bookkeeping?: BookkeepingKind | undefined;
 }
 
 export interface Result extends QueryResult<unknown> {
@@ -24,6 +29,8 @@ export interface BeginOptions extends TransactionSettings {
   readonly kind?: 'exclusive' | 'migration' | 'rebuild' | 'migration lock' | undefined;
   /** Whether the transaction runs again after a transient failure. */
   readonly isRetried?: boolean | undefined;
+  /** Whether it goes ahead of the transactions that wait for a connection. */
+  readonly isUrgent?: boolean | undefined;
 }
 
 /** An open transaction. It ends with one call of `commit` or `rollback`, even if that call rejects. */
@@ -48,6 +55,8 @@ export interface Engine {
   /** Runs a statement that may be forbidden inside a transaction, such as VACUUM. */
   run(statement: Statement, kind?: 'migration'): Promise<Result>;
   begin(options: BeginOptions): Promise<Session>;
+  /** Reads again what the engine knows of the schema. */
+  schemaChanged?(): Promise<void>;
   settled(): Promise<void>;
   /** Whether writes are accepted, as far as is known. */
   isReady(): boolean;

@@ -6,13 +6,19 @@ import { limits } from './limits.ts';
 export class DatabaseUnavailable extends HoldfastError {
   /** Whether another attempt may succeed at once: after a conflict, a lost connection or a failover. */
   readonly isTransient: boolean;
+  /** Whether the database works, and the transaction lost against another. */
+  readonly isConflict: boolean;
 
-  constructor(cause: unknown, { isTransient }: { readonly isTransient: boolean }) {
+  constructor(cause: unknown, kind: { readonly isTransient: boolean; readonly isConflict?: boolean }) {
     const text = 'The database cannot be used right now: try again in a moment.';
     super('unavailable', text, { cause, retryAfterMs: 1_000 });
-    this.isTransient = isTransient;
+    this.isTransient = kind.isTransient;
+    this.isConflict = kind.isConflict ?? false;
   }
 }
+
+export const isTransientFailure = (error: unknown): error is DatabaseUnavailable =>
+  error instanceof DatabaseUnavailable && error.isTransient;
 
 /** A write was sent, and it could not be established whether it committed. */
 export class OutcomeUnknown extends HoldfastError {

@@ -1,8 +1,8 @@
 /** Bounds of a service's database. */
 export const limits = {
-  /** How long an operation is retried when the request that it serves has no deadline. */
+  /** How long an operation is retried during an outage, when the request that it serves has no deadline. */
   retryMs: 5_000,
-  /** The longest that an operation is retried for a request with a distant deadline. */
+  /** The longest that an operation is retried, or waits for a pooled connection. */
   retryMsMax: 30_000,
   /** Retries end this long before the request's deadline, so that the caller still receives the 503. */
   deadlineMarginMs: 50,
@@ -44,7 +44,9 @@ export const limits = {
   serversMax: 16,
   /** Pooled connections from one instance to one server, by default. Health checks use one more. */
   connectionsMax: 10,
-  /** How long to wait for a new connection, for a pooled one, and for the response to a health check. */
+  /** Further connections while the pool is in use: for the leases of jobs, of consumers and of sagas. */
+  leaseConnectionsMax: 3,
+  /** How long to wait for a new connection, and for the response to a health check. */
   connectTimeoutMs: 1_500,
   /** The server cancels a statement after this long, by default. */
   statementTimeoutMs: 5_000,
@@ -53,11 +55,6 @@ export const limits = {
   /** A connection discards its prepared statements when it has this many, or when they are this old. */
   preparedMax: 200,
   preparedMs: 5_000,
-  /** Concurrent executions of one read share a connection: this many, if they should take no longer. */
-  groupedReadsMax: 16,
-  groupedReadsMs: 10,
-  /** After this long, the reads that still wait in a group are sent again, each on its own. */
-  groupedReadsMsMax: 500,
   /** The least time between two signals of one instance. */
   signalMs: 5,
   /** How often a connection checks whether a response is overdue. */

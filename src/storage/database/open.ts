@@ -66,8 +66,11 @@ export async function openDatabaseOn<Tables = AnyTables>(
   const telemetry = new DatabaseTelemetry(engine, host.clock, options);
   const [catalog, warn] = [new Catalog(engine.system), warnerFor(options.log)];
   const differences = engine.system === 'sqlite' ? new Differences(catalog, warn) : undefined;
-  const loadCatalog = (): Promise<void> =>
-    withRetries(host, () => catalog.load((statement) => engine.read(statement)), telemetry.countRetry);
+  const readSchema = async (): Promise<void> => {
+    await catalog.load((statement) => engine.read(statement));
+    await engine.schemaChanged?.();
+  };
+  const loadCatalog = (): Promise<void> => withRetries(host, readSchema, telemetry.countRetry);
   const parts = { engine, host, telemetry, catalog, loadCatalog, differences, warn };
   const database = new Database<Tables>(parts, [...plugins]);
   await (schema === undefined ? loadCatalog() : database.migrate(schema.owner, schema.migrations));

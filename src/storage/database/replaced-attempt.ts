@@ -1,11 +1,5 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { currentContext } from '../../network/calls/serving/index.ts';
-import type { Statement } from './engine.ts';
-import { isOwnStatement } from './sql-text.ts';
-
-/** The platform's own writes may be batched for many requests, so one request must not cancel them. */
-export const isApplicationWrite = ({ sql }: Statement, kind: string): boolean =>
-  kind === 'write' && !isOwnStatement(sql);
 
 /**
  * Returns an error if the current request's caller has got a success from another attempt. The caller may

@@ -1,14 +1,14 @@
 import { after, type Clock, type Host } from '../../foundation/host/index.ts';
 import { currentContext } from '../../network/calls/index.ts';
-import { DatabaseUnavailable } from './errors.ts';
+import { isTransientFailure } from './errors.ts';
 import { limits } from './limits.ts';
 
 export type DatabaseHost = Pick<Host, 'clock' | 'random'>;
 
 /** The time at which an operation that starts now stops waiting for the database. */
-export function retryDeadlineMs(clock: Clock): number {
+export function retryDeadlineMs(clock: Clock, defaultMs: number = limits.retryMs): number {
   const deadlineMs = currentContext()?.deadlineMs;
-  if (deadlineMs === undefined) return clock.nowMs() + limits.retryMs;
+  if (deadlineMs === undefined) return clock.nowMs() + defaultMs;
   return Math.min(deadlineMs - limits.deadlineMarginMs, clock.nowMs() + limits.retryMsMax);
 }
 
@@ -18,13 +18,16 @@ export async function withRetries<T>(
   attempt: () => Promise<T>,
   onRetry: () => void,
 ): Promise<T> {
-  const endMs = retryDeadlineMs(clock);
+  const outageEndMs = retryDeadlineMs(clock);
+  const conflictEndMs = retryDeadlineMs(clock, limits.retryMsMax);
+
   for (let backoffMs = 1; ; backoffMs = Math.min(2 * backoffMs, limits.backoffMsMax)) {
     try {
       return await attempt();
     } catch (error) {
-      const isTransient = error instanceof DatabaseUnavailable && error.isTransient;
-      if (!isTransient || clock.nowMs() + backoffMs >= endMs) throw error;
+      if (!isTransientFailure(error)) throw error;
+      const endMs = error.isConflict ? conflictEndMs : outageEndMs;
+      if (clock.nowMs() + backoffMs >= endMs) throw error;
     }
     onRetry();
     await after(clock, backoffMs * (0.5 + random.u32() / 2 ** 33));

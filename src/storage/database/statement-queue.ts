@@ -1,13 +1,16 @@
 import { CommittedTransactionError, type ConnectionProvider, type DatabaseConnection } from 'kysely';
 
+/** A connection, or the function that opens it for the first statement. */
+type ConnectionSource = DatabaseConnection | (() => Promise<DatabaseConnection>);
+
 /** Lends a transaction's connection to one statement at a time, in the order of their calls. */
 export class StatementQueue implements ConnectionProvider {
-  readonly #connection: DatabaseConnection;
+  #connection: ConnectionSource;
   /** Resolves when the last statement has finished. Undefined while none is running. */
   #last: Promise<void> | undefined;
   #end: 'commit' | 'rollback' | undefined;
 
-  constructor(connection: DatabaseConnection) {
+  constructor(connection: ConnectionSource) {
     this.#connection = connection;
   }
 
@@ -19,6 +22,7 @@ export class StatementQueue implements ConnectionProvider {
     try {
       if (earlier !== undefined) await earlier;
       if (this.#end === 'rollback') throw new Error('Transaction is already rolled back');
+      if (typeof this.#connection === 'function') this.#connection = await this.#connection();
       return await use(this.#connection);
     } finally {
       if (this.#last === own) this.#last = undefined;

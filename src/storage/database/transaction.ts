@@ -3,21 +3,17 @@ import {
   type ControlledTransaction,
   ControlledTransactionBuilder,
   type IsolationLevel,
-  Transaction as KyselyTransaction,
+  type Transaction as KyselyTransaction,
   TransactionBuilder,
   type TransactionSettings,
   validateTransactionSettings,
 } from 'kysely';
 import type { Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
+import type { Queryable } from './bookkeeping.ts';
 import type { Props } from './dialect.ts';
-import { withoutDrizzleWrapper } from './drizzle.ts';
 import type { Enqueuer, JobTable } from './enqueuer.ts';
-import { StatementQueue } from './statement-queue.ts';
-
-interface WithPlugins {
-  withoutPlugins(): unknown;
-}
+import { TransactionAttempt, type TransactionHooks } from './transaction-attempt.ts';
 
 interface Publishable<Payload = unknown> {
   readonly name: string;
@@ -42,7 +38,7 @@ export type Transaction<Tables> = KyselyTransaction<Tables> & Publisher & Enqueu
 
 /** @internal Stores published events. `holdfast/events` implements it. */
 export interface Outbox {
-  add(tx: WithPlugins, event: Publishable, payloads: readonly unknown[]): Promise<void>;
+  add(tx: Queryable, event: Publishable, payloads: readonly unknown[]): Promise<void>;
   /** Called after a transaction that has published may have committed. */
   committed(): void;
 }
@@ -67,7 +63,7 @@ interface Writes {
   readonly onCommit: (() => void)[];
 }
 
-function extend<Tx extends WithPlugins>(
+function extend<Tx extends Queryable>(
   tx: Tx,
   parts: TransactionParts,
   writes: Writes,
@@ -115,29 +111,25 @@ export class RetryingTransactionBuilder<Tables> extends TransactionBuilder<Table
   }
 
   override execute<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
-    return this.#parts.retry(() => this.#attempt(work));
+    return this.executeWith({}, work);
   }
 
-  async #attempt<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
+  /** @internal */
+  executeWith<T>(hooks: TransactionHooks, work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
+    return this.#parts.retry(() => this.#attempt(hooks, work));
+  }
+
+  async #attempt<T>(hooks: TransactionHooks, work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
     validateTransactionSettings(this.#settings);
-    const { config, dialect, driver, connect } = this.#props;
-    const connection = connect();
-    const queue = new StatementQueue(connection);
-    const executor = this.#props.executor.withConnectionProvider(queue);
-    const tx = new KyselyTransaction<Tables>({ config, dialect, driver, executor });
+    const options = { props: this.#props, settings: this.#settings, retry: this.#parts.retry, ...hooks };
     const writes: Writes = { onCommit: [] };
-    await connection.begin({ ...this.#settings, isRetried: true });
-    let value: T;
-    try {
-      value = await work(extend(tx, this.#parts, writes));
-      if (writes.last !== undefined) await writes.last;
-      await queue.close('commit');
-      await connection.commit();
-    } catch (error) {
-      await queue.close('rollback');
-      await connection.rollback();
-      throw withoutDrizzleWrapper(error);
-    }
+
+    const value = await new TransactionAttempt<Tables>(options).run(async (tx) => {
+      const result = await work(extend(tx, this.#parts, writes));
+      await writes.last;
+      return result;
+    });
+
     for (const committed of writes.onCommit) committed();
     return value;
   }

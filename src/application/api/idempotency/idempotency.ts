@@ -1,10 +1,25 @@
-import { hash } from 'node:crypto';
-import { sql } from 'kysely';
+import { type RawBuilder, sql } from 'kysely';
 import type { Timer } from '../../../foundation/host/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
-import type { AnyTables, Database, Migrations, Transaction } from '../../../storage/database/index.ts';
+import {
+  type AnyTables,
+  bookkeeping,
+  type Database,
+  type Migrations,
+  type Queryable,
+  type Transaction,
+} from '../../../storage/database/index.ts';
 import type { EndpointResponse, ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
+import type { Once } from '../server/context.ts';
+import {
+  encodeResponse,
+  entryOf,
+  type KeyEntry,
+  type KeyedRequest,
+  type KeyRow,
+  matchRow,
+} from './entry.ts';
 import { inLazyTransaction } from './lazy-transaction.ts';
 
 const migrations: Migrations = [
@@ -15,26 +30,19 @@ const migrations: Migrations = [
   ],
 ];
 
-/** One request to an operation that has an idempotency key. Keys of different users do not collide. */
-interface KeyedRequest {
-  readonly operation: string;
-  readonly user: string | undefined;
-  readonly key: unknown;
-  readonly input: unknown;
+type Tx = Transaction<AnyTables>;
+
+/** What the handler of a keyed operation gets in its context. */
+export interface KeyedContext {
+  readonly tx: Tx;
+  readonly idempotencyKey: string;
+  readonly once?: Once;
 }
 
-type Tx = Transaction<AnyTables>;
-type Work = (own: { readonly tx: Tx; readonly idempotencyKey: string }) => Promise<EndpointResponse>;
+type Work = (context: KeyedContext) => Promise<EndpointResponse>;
 
 /** Returns the response for a declared failure, and rejects for any other error. */
 type Failed = (error: unknown) => Promise<EndpointResponse>;
-
-interface Entry extends KeyedRequest {
-  readonly id: string;
-  readonly fingerprint: string;
-  /** The key for the calls that the handler makes. */
-  readonly idempotencyKey: string;
-}
 
 /** Stores the response for each idempotency key, in the transaction that produces it. */
 export class IdempotencyStore {
@@ -65,10 +73,13 @@ export class IdempotencyStore {
    * Runs `work` in a transaction unless the key has a response. Rejects with `already_exists` if its input
    * was different.
    */
-  byInput(request: KeyedRequest, work: Work, failed: Failed): Promise<EndpointResponse> {
-    const entry = this.#entryOf(request);
+  async byInput(request: KeyedRequest, work: Work, failed: Failed): Promise<EndpointResponse> {
+    const entry = entryOf(this.#service, request);
+    const unscoped = await this.#storedWithoutScope(entry);
+    if (unscoped !== undefined) return this.#whenDurable(unscoped);
+
     const { idempotencyKey } = entry;
-    return this.#once(entry, (tx) => work({ tx, idempotencyKey })).catch((error: unknown) =>
+    return this.#executeOnce(entry, (tx) => work({ tx, idempotencyKey })).catch((error: unknown) =>
       this.#storeFailure(entry, failed(error)),
     );
   }
@@ -77,89 +88,104 @@ export class IdempotencyStore {
    * Like `byInput`, except that the key is optional, and the transaction begins when `work` first uses it.
    */
   async byHeader(request: KeyedRequest, work: Work, failed: Failed): Promise<EndpointResponse> {
-    const database = this.#database;
-    if (request.key === undefined) {
-      const idempotencyKey = Buffer.from(this.#context.host.random.bytes(24)).toString('base64url');
-      const unkeyed = (tx: Tx) => work({ tx, idempotencyKey });
-      return inLazyTransaction(database, async () => {}, unkeyed).catch(failed);
-    }
+    if (request.key === undefined) return this.#withoutKey(work).catch(failed);
+
     // The IETF draft writes the key in quotes.
     const key = String(request.key).replace(/^"(.*)"$/, '$1');
     if (request.user === undefined && key.length < limits.anonymousKeyLengthMin) {
       const text = `Without a user, Idempotency-Key needs ${limits.anonymousKeyLengthMin} characters`;
       throw new HoldfastError('invalid_argument', `${text}: send a random UUID.`);
     }
-    const entry = this.#entryOf({ ...request, key });
-    let replay = await this.#stored(database, entry);
-    if (replay !== undefined) return database.settled().then(() => replay as EndpointResponse);
-    const claim = async (tx: Tx): Promise<void> => {
-      replay = await this.#claim(tx, entry);
-      if (replay !== undefined) throw new Error('A duplicate of this request has been executed meanwhile.');
+
+    const entry = entryOf(this.#service, { ...request, key });
+    const stored = (await this.#stored(this.#database, entry)) ?? (await this.#storedWithoutScope(entry));
+    if (stored !== undefined) return this.#whenDurable(stored);
+
+    let ofDuplicate: EndpointResponse | undefined;
+    const claim = async (tx: Queryable): Promise<void> => {
+      ofDuplicate = await this.#claim(tx, entry);
+      if (ofDuplicate !== undefined)
+        throw new Error('A duplicate of this request has been executed meanwhile.');
     };
+
     const { idempotencyKey } = entry;
-    return inLazyTransaction(database, claim, async (tx) =>
-      this.#store(tx, entry, await work({ tx, idempotencyKey })),
-    ).catch((error: unknown) => replay ?? this.#storeFailure(entry, failed(error)));
-  }
-
-  #entryOf(request: KeyedRequest): Entry {
-    const { operation, user, key, input } = request;
-    const isKey = (typeof key === 'string' && key !== '') || Number.isFinite(key);
-    if (!isKey || String(key).length > limits.idempotencyKeyLengthMax) {
-      const text = `The idempotency key must have 1 to ${limits.idempotencyKeyLengthMax} characters.`;
-      throw new HoldfastError('invalid_argument', text);
+    try {
+      return await inLazyTransaction(this.#context, claim, async (tx, once) =>
+        this.#store(tx, entry, await work({ tx, idempotencyKey, once })),
+      );
+    } catch (error) {
+      return ofDuplicate ? this.#whenDurable(ofDuplicate) : this.#storeFailure(entry, failed(error));
     }
-    const id = JSON.stringify([operation, user, String(key)]);
-    const idempotencyKey = hash('sha256', this.#service + id, 'base64url');
-    return { ...request, id, fingerprint: fingerprintOf(input), idempotencyKey };
   }
 
-  #once(entry: Entry, work: (tx: Tx) => Promise<EndpointResponse>): Promise<EndpointResponse> {
-    return this.#database
-      .transaction()
-      .execute(async (tx) => (await this.#claim(tx, entry)) ?? this.#store(tx, entry, await work(tx)));
+  #withoutKey(work: Work): Promise<EndpointResponse> {
+    const idempotencyKey = Buffer.from(this.#context.host.random.bytes(24)).toString('base64url');
+    const claimNothing = async (): Promise<void> => {};
+    return inLazyTransaction(this.#context, claimNothing, (tx, once) => work({ tx, idempotencyKey, once }));
+  }
+
+  #executeOnce(entry: KeyEntry, work: (tx: Tx) => Promise<EndpointResponse>): Promise<EndpointResponse> {
+    return this.#database.transaction().execute(async (tx) => {
+      const stored = await this.#claim(tx, entry);
+      return stored ?? this.#store(tx, entry, await work(tx));
+    });
   }
 
   /** A failure is stored too. Otherwise a delayed duplicate could succeed after the caller has seen it. */
-  async #storeFailure(entry: Entry, failure: Promise<EndpointResponse>): Promise<EndpointResponse> {
+  async #storeFailure(entry: KeyEntry, failure: Promise<EndpointResponse>): Promise<EndpointResponse> {
     const response = await failure;
-    return this.#once(entry, async () => response);
+    return this.#executeOnce(entry, async () => response);
   }
 
   /** Returns the key's response if it has one. Inserting first makes a concurrent duplicate wait here. */
-  async #claim(tx: Tx, entry: Entry): Promise<EndpointResponse | undefined> {
-    const inserted = await sql`${this.#insert(entry, null)} DO NOTHING`.execute(tx.withoutPlugins());
+  async #claim(tx: Queryable, entry: KeyEntry): Promise<EndpointResponse | undefined> {
+    const inserted = await sql`${this.#insert(entry, null)} DO NOTHING`.execute(bookkeeping(tx));
     if (inserted.numAffectedRows === 1n) return undefined;
     return must(await this.#stored(tx, entry), 'the row that conflicted');
   }
 
-  async #store(tx: Tx, entry: Entry, response: EndpointResponse): Promise<EndpointResponse> {
-    // A cookie may hold a session, which must not be replayed to another client that knows the key.
-    const { 'set-cookie': _cookies, ...headers } = response.headers ?? {};
-    const kept = entry.user === undefined && response.headers ? { ...response, headers } : response;
+  async #store(tx: Tx, entry: KeyEntry, response: EndpointResponse): Promise<EndpointResponse> {
     // Unlike an UPDATE, this takes no predicate lock that other keys could conflict with.
-    const insert = this.#insert(entry, JSON.stringify(kept));
-    await sql`${insert} DO UPDATE SET response = excluded.response`.execute(tx.withoutPlugins());
+    const insert = this.#insert(entry, encodeResponse(entry, response));
+    await sql`${insert} DO UPDATE SET response = excluded.response`.execute(bookkeeping(tx));
     return response;
   }
 
-  #insert({ id, fingerprint }: Entry, response: string | null) {
+  #insert({ id, fingerprint }: KeyEntry, response: string | null): RawBuilder<unknown> {
     const created = Math.floor(this.#context.host.clock.wallMs());
     return sql`
       INSERT INTO holdfast_idempotency (service, id, fingerprint, created, response)
       VALUES (${this.#service}, ${id}, ${fingerprint}, ${created}, ${response}) ON CONFLICT (service, id)`;
   }
 
-  async #stored(from: Tx | Database<AnyTables>, entry: Entry): Promise<EndpointResponse | undefined> {
-    const { rows } = await sql<{ fingerprint: string; response: string }>`
-      SELECT fingerprint, response FROM holdfast_idempotency
-      WHERE service = ${this.#service} AND id = ${entry.id}`.execute(from.withoutPlugins());
-    const [stored] = rows;
-    if (stored === undefined) return undefined;
-    if (stored.fingerprint === entry.fingerprint) return JSON.parse(stored.response) as EndpointResponse;
-    const key = JSON.stringify(entry.key);
-    const text = `The idempotency key ${key} was used with another input: use a new key.`;
+  async #stored(from: Queryable, entry: KeyEntry): Promise<EndpointResponse | undefined> {
+    const row = await this.#read(from, entry);
+    const match = row && matchRow(entry, row);
+    if (typeof match !== 'string') return match;
+
+    const text = `The idempotency key ${JSON.stringify(entry.key)} was used with ${match}: use a new key.`;
     throw new HoldfastError('already_exists', text);
+  }
+
+  /** A key from before there were scopes still replays. With another input it may be another tenant's. */
+  async #storedWithoutScope(entry: KeyEntry): Promise<EndpointResponse | undefined> {
+    if (entry.scope === undefined) return undefined;
+
+    const row = await this.#read(this.#database, entryOf(this.#service, { ...entry, scope: undefined }));
+    const match = row && matchRow(entry, row);
+    return typeof match === 'string' ? undefined : match;
+  }
+
+  async #read(from: Queryable, { id }: KeyEntry): Promise<KeyRow | undefined> {
+    const select = sql<KeyRow>`SELECT fingerprint, response FROM holdfast_idempotency
+      WHERE service = ${this.#service} AND id = ${id}`;
+    const { rows } = await select.execute(bookkeeping(from));
+    return rows[0];
+  }
+
+  async #whenDurable(response: EndpointResponse): Promise<EndpointResponse> {
+    await this.#database.settled();
+    return response;
   }
 
   close(): void {
@@ -181,17 +207,8 @@ export class IdempotencyStore {
       SELECT id FROM holdfast_idempotency WHERE service = ${this.#service} AND created < ${beforeMs}
       LIMIT ${limits.sweepRowsMax})`;
     while (this.#timer !== undefined) {
-      const { numAffectedRows = 0n } = await remove.execute(this.#database);
+      const { numAffectedRows = 0n } = await remove.execute(bookkeeping(this.#database));
       if (numAffectedRows < limits.sweepRowsMax) return;
     }
   }
-}
-
-/** The order of fields makes no difference. */
-function fingerprintOf(input: unknown): string {
-  const text = JSON.stringify(input ?? null, (_name, value: unknown) => {
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
-    return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
-  });
-  return hash('sha256', text, 'base64url');
 }

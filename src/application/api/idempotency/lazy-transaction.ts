@@ -1,73 +1,51 @@
-import { Transaction as KyselyTransaction } from 'kysely';
-import { ignore } from '../../../foundation/std/index.ts';
-import type { AnyTables, Database, Transaction } from '../../../storage/database/index.ts';
-
-type Tx = Transaction<AnyTables>;
+import { after } from '../../../foundation/host/index.ts';
+import type { AnyTables, Queryable, Transaction } from '../../../storage/database/index.ts';
+import type { ServiceContext } from '../../service/index.ts';
+import { limits } from '../limits.ts';
+import type { Once } from '../server/context.ts';
 
 /**
- * Like `database.transaction().execute(work)`, but the transaction begins with the first use of `tx`, so that
- * `work` holds no lock and no connection before. `first` runs at its start. If the transaction has to be
- * repeated, so is all of `work`, this time inside it.
+ * Runs a handler whose transaction begins with its first use of `tx`, so that it holds no lock and no
+ * connection before. `first` runs at the start of the transaction. After a conflict the handler runs again,
+ * once more outside any transaction.
  */
-export async function inLazyTransaction<T>(
-  database: Database<AnyTables>,
-  first: (tx: Tx) => Promise<void>,
-  work: (tx: Tx) => Promise<T>,
+export function inLazyTransaction<T>(
+  { database, host: { clock, random } }: ServiceContext,
+  first: (tx: Queryable) => Promise<void>,
+  handler: (tx: Transaction<AnyTables>, once: Once) => Promise<T>,
 ): Promise<T> {
-  const opened = Promise.withResolvers<Tx>();
-  const worked = Promise.withResolvers<T>();
-  opened.promise.catch(ignore);
-  worked.promise.catch(ignore);
-  let committed: Promise<T> | undefined;
-  let isHandedOver = false;
-  let isOver = false;
-  const begin = (): Promise<Tx> => {
-    if (isOver) return Promise.reject(new Error('The transaction has ended: await every use of tx.'));
-    committed ??= database.transaction().execute(async (tx) => {
-      await first(tx);
-      if (isHandedOver) return work(tx);
-      isHandedOver = true;
-      opened.resolve(tx);
-      return worked.promise;
-    });
-    committed.catch(opened.reject);
-    return opened.promise;
+  const results = new Map<string, Promise<unknown>>();
+  let startedAtMs = 0;
+  let beforeTransactionMs = 0;
+
+  const begun = (tx: Queryable): Promise<void> => {
+    beforeTransactionMs = clock.nowMs() - startedAtMs;
+    return first(tx);
   };
-  const pending: Promise<unknown>[] = [];
-  const result = (async () => {
-    try {
-      const value = await work(standIn(database, begin, pending));
-      await Promise.all(pending);
-      return value;
-    } finally {
-      isOver = true;
-    }
-  })();
-  worked.resolve(result);
-  await result.catch(ignore);
-  return committed ?? result;
+
+  return database.transaction().executeWith({ isLazy: true, first: begun }, async (tx) => {
+    // Handlers that conflicted would otherwise repeat their calls in step, and conflict again.
+    const spreadMs = Math.min(beforeTransactionMs, limits.rerunSpreadMsMax);
+    if (spreadMs > 0) await after(clock, spreadMs * random.fraction());
+
+    startedAtMs = clock.nowMs();
+    return handler(tx, onceWith(results));
+  });
 }
 
-/** The methods that Holdfast adds to a transaction. They count even if they are not awaited. */
-const addedMethods = Object.keys({ publish: 1, enqueue: 1, enqueueAll: 1, cancelJob: 1 } satisfies Record<
-  Exclude<keyof Tx, keyof KyselyTransaction<AnyTables>>,
-  1
->);
+/** Returns the `once` of one run of a handler. `results` lasts for the whole request. */
+function onceWith(results: Map<string, Promise<unknown>>): Once {
+  const used = new Set<string>();
 
-function standIn(database: Database<AnyTables>, begin: () => Promise<Tx>, pending: Promise<unknown>[]): Tx {
-  const executor = database.getExecutor().withConnectionProvider({
-    provideConnection: async (use) => (await begin()).getExecutor().provideConnection(use),
-  });
-  // Kysely needs the other members only to open, close or inspect a database.
-  const tx = new KyselyTransaction({ executor, config: {}, driver: {}, dialect: {} } as never);
-  const methods = addedMethods.map((name) => {
-    const forward = (...given: unknown[]): Promise<unknown> => {
-      const done = begin().then((real) => Reflect.get(real, name)(...given));
-      done.catch(ignore);
-      pending.push(done);
-      return done;
-    };
-    return [name, forward];
-  });
-  return Object.assign(tx, Object.fromEntries(methods));
+  return async <T>(name: string, call: () => T | Promise<T>): Promise<T> => {
+    if (typeof name !== 'string' || typeof call !== 'function') {
+      throw new TypeError("once needs a name and a function: once('charge', () => charge()).");
+    }
+    if (used.has(name))
+      throw new TypeError(`once('${name}') was called twice: give each call its own name.`);
+    used.add(name);
+
+    if (!results.has(name)) results.set(name, Promise.resolve().then(call));
+    return results.get(name) as Promise<T>;
+  };
 }

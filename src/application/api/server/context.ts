@@ -25,6 +25,12 @@ type FailArguments<Data> = [Data] extends [object]
   ? [data: InputOf<Data>, message?: string]
   : [data?: undefined, message?: string];
 
+/**
+ * Makes a call only in the first run of a handler. When a conflict makes the handler run again, it gets the
+ * same result or error. `call` must not use `tx`, and each call of a handler needs its own name.
+ */
+export type Once = <T>(name: string, call: () => T | Promise<T>) => Promise<T>;
+
 /** What a handler gets in addition to the service's context. */
 export type OperationContext<Op extends Operation, Tables = AnyTables, Who = User> = {
   readonly user: Op['auth'] extends 'required'
@@ -51,6 +57,7 @@ export type OperationContext<Op extends Operation, Tables = AnyTables, Who = Use
     readonly idempotencyKey: string;
   }
 > &
+  (Op extends { readonly idempotencyKey: 'header' } ? { readonly once: Once } : unknown) &
   With<Op, 'upload', Lasting & { readonly file: Upload }> &
   With<Op, 'download', Lasting> &
   With<Op, 'abortable', Lasting> &

@@ -17,6 +17,8 @@ export interface ValidRequest {
   readonly input: unknown;
   /** What identifies the request for an idempotency key, as JSON. */
   readonly sent: unknown;
+  /** The declared cookies as they were sent. They tell anonymous visitors with the same key apart. */
+  readonly sentCookies: unknown;
   /** The request, with its declared headers and cookies replaced by the output of their schemas. */
   readonly request: OperationRequest;
   readonly problems?: undefined;
@@ -40,6 +42,7 @@ export function requestReader(
     const raw = { params, query: spellings?.normalize(query) ?? query, body };
     let { sent, input } = await acceptedInput(operation.input, read(raw));
     let request = given;
+    let sentCookies: unknown;
     const problems = [...(input.problems ?? spellings?.dropped(raw, input.value) ?? [])];
 
     for (const { part, schema, read } of parts) {
@@ -51,8 +54,11 @@ export function requestReader(
       }
       request = { ...request, [part]: { ...given[part], ...(texts.value as object) } };
       if (part === 'headers' && isDeclared) sent = [sent, readings[0]];
+      if (part === 'cookies') sentCookies = isDeclared ? readings[0] : texts.value;
     }
-    return input.problems || problems.length > 0 ? { problems } : { input: input.value, sent, request };
+    return input.problems || problems.length > 0
+      ? { problems }
+      : { input: input.value, sent, sentCookies, request };
   };
 }
 

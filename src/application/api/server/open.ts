@@ -17,7 +17,7 @@ import { openUsers } from './users.ts';
 export interface OpenOptions
   extends AnyEventOptions,
     AnyJobOptions,
-    Pick<OperationParts, 'authorize' | 'middleware' | 'errorBody'> {
+    Pick<OperationParts, 'authorize' | 'middleware' | 'idempotencyScope' | 'errorBody'> {
   start?(scope: object): unknown;
   stop?(state: unknown): unknown;
   authenticate?(request: AuthenticationRequest, scope: object): unknown;

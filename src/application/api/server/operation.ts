@@ -10,7 +10,8 @@ import {
 } from '../../service/index.ts';
 import { type Api, type Binding, hasOwnBody, statusesOf } from '../contract.ts';
 import { ApiError, meaningOf } from '../errors.ts';
-import type { IdempotencyStore } from '../idempotency/idempotency.ts';
+import type { KeyedRequest } from '../idempotency/entry.ts';
+import type { IdempotencyStore, KeyedContext } from '../idempotency/idempotency.ts';
 import type { AnyUser, ApiErrorResponse, ErrorEnvelope } from '../wire.ts';
 import { mergeHeaders, type OperationRequest, ResponseBuilder, requestOf } from './exchange.ts';
 import { checked, declaredFailure, failure } from './failures.ts';
@@ -37,6 +38,7 @@ export interface OperationParts {
   readonly transfers: Transfers | undefined;
   readonly authorize?: Readonly<Record<string, AnyAuthorizer | undefined>> | undefined;
   readonly middleware?: readonly AnyMiddleware[] | undefined;
+  readonly idempotencyScope?: ((context: object) => unknown) | undefined;
   readonly errorBody?: ((error: ApiErrorResponse) => unknown) | undefined;
 }
 
@@ -148,7 +150,7 @@ class ServedOperation {
   }
 
   async #execute(admitted: Admitted, added: object | undefined): Promise<EndpointResponse> {
-    const { name, operation } = this.#binding;
+    const { operation } = this.#binding;
     let response: ResponseBuilder | undefined;
     const run = (own?: object): Promise<EndpointResponse> => {
       // A transaction that runs again starts from an empty response.
@@ -159,19 +161,47 @@ class ServedOperation {
       return { ...(await declaredFailure(this.#binding, error)), headers: response?.headers };
     };
     if (operation.idempotencyKey === undefined) return run().catch(failed);
-    const { store, notifier } = this.#parts;
-    const { input, sent, user, request } = admitted;
-    const held = notifier.held();
-    const work = (own: object) => run({ ...own, notifications: held.notifications });
+
+    const keyed = await this.#keyedRequest(admitted, added);
+    const store = must(this.#parts.store, 'a store of idempotency keys');
+    const { notifications, release } = this.#parts.notifier.held();
+    // Middleware may have its own member named `once`.
+    const work = ({ once, ...own }: KeyedContext): Promise<EndpointResponse> =>
+      run({ ...own, once: Object(added).once ?? once, notifications });
+
+    const isInHeader = operation.idempotencyKey === 'header';
+    const responded = isInHeader ? store.byHeader(keyed, work, failed) : store.byInput(keyed, work, failed);
+    return responded.finally(release);
+  }
+
+  async #keyedRequest(admitted: Admitted, added: object | undefined): Promise<KeyedRequest> {
+    const { name, operation } = this.#binding;
+    const { input, sent, sentCookies, user, request } = admitted;
+    const { idempotencyKey: keyOf } = operation;
     // Without an input, only the raw body tells two requests apart.
     const bytes = operation.input === undefined ? request.rawBody?.toString('base64') : undefined;
-    const keyed = { operation: name, user: user && String(user.id), input: bytes ? [sent, bytes] : sent };
-    const keys = must(store, 'a store of idempotency keys');
-    return (
-      operation.idempotencyKey === 'header'
-        ? keys.byHeader({ ...keyed, key: request.headers['idempotency-key'] }, work, failed)
-        : keys.byInput({ ...keyed, key: operation.idempotencyKey(input as never) }, work, failed)
-    ).finally(held.release);
+
+    return {
+      operation: name,
+      user: user && String(user.id),
+      scope: await this.#scopeOfKey(admitted, added),
+      key: typeof keyOf === 'function' ? keyOf(input as never) : request.headers['idempotency-key'],
+      input: bytes ? [sent, bytes] : sent,
+      cookies: sentCookies,
+      comparesInput: operation.idempotencyMatch !== 'key',
+    };
+  }
+
+  async #scopeOfKey(admitted: Admitted, added: object | undefined): Promise<KeyedRequest['scope']> {
+    const { name, operation } = this.#binding;
+    const { idempotencyScope } = this.#parts;
+    if (idempotencyScope === undefined) return undefined;
+
+    const own = { input: admitted.input, operation: { ...operation, name } };
+    const scope = await idempotencyScope(this.#contextOf(admitted, added, own));
+    if (scope === null) return null;
+    if (typeof scope === 'string' || Number.isFinite(scope)) return String(scope);
+    throw new TypeError(`idempotencyScope must return a string, a number or null, not ${typeof scope}.`);
   }
 
   async #run(admitted: Admitted, context: object, response: ResponseBuilder): Promise<EndpointResponse> {

@@ -1,5 +1,6 @@
 import type { Kysely } from 'kysely';
 import { describeProblems, validateJson } from '../../../foundation/schema/index.ts';
+import { sharesTransaction } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { ConsumerPlan } from '../options.ts';
@@ -18,17 +19,26 @@ export interface Delivered {
 
 /** Runs a consumer's handler on batches of events. */
 export class Delivery {
+  /** How many events one call of `deliver` may handle. */
+  readonly batchLengthMax: number;
   readonly #plan: ConsumerPlan;
   readonly #scope: ServiceContext;
 
   constructor(plan: ConsumerPlan, scope: ServiceContext) {
     this.#plan = plan;
     this.#scope = scope;
+
+    const isSqlite = scope.database.status().system === 'sqlite';
+    const needsOwnTransaction = plan.isTransactional && !sharesTransaction(plan, isSqlite);
+    this.batchLengthMax = needsOwnTransaction ? 1 : limits.batchMax;
   }
 
   /** Handles and commits as many events as fit into one batch. Rejects if no event is to blame. */
   async deliver(events: readonly StoredEvent[], commit: Commit): Promise<Delivered> {
-    if (this.#plan.isTransactional && events.length > 0) return this.#inTransaction(events, commit);
+    if (this.#plan.isTransactional && events.length > 0) {
+      return this.#inTransaction(events.slice(0, this.batchLengthMax), commit);
+    }
+
     const delivered = await this.#handleEach(events, this.#scope);
     if (delivered.count > 0 || events.length === 0) {
       await inTransaction(this.#scope.database, (tx) => commit(tx, delivered.count));

@@ -1,79 +1,126 @@
-import { HoldfastError, hash32 } from '../../../foundation/std/index.ts';
+import type { Kysely } from 'kysely';
+import { HoldfastError, hash32, ignore } from '../../../foundation/std/index.ts';
+import { bookkeeping } from '../../../storage/database/index.ts';
+import type { Drainable } from '../../background/index.ts';
 import { limits } from '../limits.ts';
 import type { ConsumerPlan } from '../options.ts';
 import { repeat, type Task } from '../repeat.ts';
-import { ownTables } from '../schema.ts';
+import { ownTables, type Tables } from '../schema.ts';
 import { PartitionWorker, type WorkerParts } from './worker.ts';
+
+type Membership = Pick<Tables['holdfast_event_members'], 'consumer' | 'member'>;
 
 /**
  * Shares the partitions of a service's consumers among its instances. Each instance renews a membership row,
  * and derives the same assignment from the unexpired rows. Safety comes from the cursor's version, not from
  * the assignment.
  */
-export async function joinGroup(plans: readonly ConsumerPlan[], parts: WorkerParts): Promise<Task> {
-  const { service, scope } = parts;
-  const { clock, random } = scope.host;
-  for (const plan of plans) await createCursors(plan, parts);
-  const tables = ownTables(scope.database);
-  // An instance that restarts under its name gets its partitions back without waiting for its lease.
-  const member = scope.env.instance ?? Buffer.from(random.bytes(6)).toString('hex');
-  const workers = new Map<string, PartitionWorker | 'next round'>();
-  const stopping = new Set<Promise<void>>();
-  const stop = (id: string): void => {
-    const worker = workers.get(id);
-    workers.delete(id);
-    if (!(worker instanceof PartitionWorker)) return;
-    const stopped: Promise<void> = worker.close().then(() => void stopping.delete(stopped));
-    stopping.add(stopped);
-  };
-  const rebalance = async (): Promise<void> => {
-    const alive = await renew(plans, member, parts);
-    for (const plan of plans) {
-      const members = alive.flatMap((row) => (row.consumer === plan.name ? row.member : [])).sort();
-      for (let part = 0; part < plan.partitions; part++) {
-        const id = `${plan.name} ${part}`;
-        if (members[(hash32(plan.name) + part) % members.length] !== member) stop(id);
-        // The previous owner gets one round to notice, so that effects are not run twice.
-        else if (!workers.has(id) && members.length > 1) workers.set(id, 'next round');
-        else if (typeof workers.get(id) !== 'object')
-          workers.set(id, new PartitionWorker(plan, part, parts));
-      }
-    }
-  };
-  const task = repeat(clock, limits.heartbeatMs, () =>
-    rebalance().catch((error: unknown) => scope.log.warn({ status: 'consumer group not renewed', error })),
-  );
-  return {
-    async close() {
-      await task.close();
-      for (const id of workers.keys()) stop(id);
-      await Promise.all(stopping);
-      const leave = tables
-        .deleteFrom('holdfast_event_members')
-        .where('service', '=', service)
-        .where((eb) => eb('member', '=', member).or('expires', '<', Math.floor(clock.wallMs())));
-      // If this fails, the lease expires.
-      await leave.execute().catch(() => {});
-    },
-  };
-}
+export class ConsumerGroup implements Drainable {
+  readonly #plans: readonly ConsumerPlan[];
+  readonly #parts: WorkerParts;
+  readonly #tables: Kysely<Tables>;
+  readonly #member: string;
+  readonly #workers = new Map<string, PartitionWorker | 'next round'>();
+  readonly #stopping = new Set<Promise<void>>();
+  readonly #heartbeat: Task;
+  #isDraining = false;
 
-/** Renews this instance's membership, and returns all members that are alive. */
-async function renew(plans: readonly ConsumerPlan[], member: string, { service, scope }: WorkerParts) {
-  const tables = ownTables(scope.database);
-  const nowMs = Math.floor(scope.host.clock.wallMs());
-  const expires = nowMs + limits.memberLeaseMs;
-  await tables
-    .insertInto('holdfast_event_members')
-    .values(plans.map(({ name }) => ({ service, consumer: name, member, expires })))
-    .onConflict((conflict) => conflict.columns(['service', 'consumer', 'member']).doUpdateSet({ expires }))
-    .execute();
-  return tables
-    .selectFrom('holdfast_event_members')
-    .select(['consumer', 'member'])
-    .where('service', '=', service)
-    .where('expires', '>', nowMs)
-    .execute();
+  static async join(plans: readonly ConsumerPlan[], parts: WorkerParts): Promise<ConsumerGroup> {
+    for (const plan of plans) await createCursors(plan, parts);
+    return new ConsumerGroup(plans, parts);
+  }
+
+  private constructor(plans: readonly ConsumerPlan[], parts: WorkerParts) {
+    const { database, env, host, log } = parts.scope;
+    this.#plans = plans;
+    this.#parts = parts;
+    this.#tables = bookkeeping(database, 'lease');
+    // An instance that restarts under its name gets its partitions back without waiting for its lease.
+    this.#member = env.instance ?? Buffer.from(host.random.bytes(6)).toString('hex');
+
+    this.#heartbeat = repeat(host.clock, limits.heartbeatMs, () =>
+      this.#rebalance().catch((error: unknown) =>
+        log.warn({ status: 'consumer group not renewed', error }),
+      ),
+    );
+  }
+
+  finish(): Promise<unknown> {
+    this.#isDraining = true;
+    for (const id of this.#workers.keys()) this.#stop(id);
+    return Promise.all(this.#stopping);
+  }
+
+  async release(): Promise<void> {
+    await this.#heartbeat.close();
+
+    const leave = this.#tables
+      .deleteFrom('holdfast_event_members')
+      .where('service', '=', this.#parts.service)
+      .where((eb) => eb('member', '=', this.#member).or('expires', '<', this.#nowMs()));
+    // If this fails, the lease expires.
+    await leave.execute().catch(ignore);
+  }
+
+  async #rebalance(): Promise<void> {
+    const alive = await this.#renew();
+    if (this.#isDraining) return;
+
+    for (const plan of this.#plans) {
+      const members = alive.flatMap((row) => (row.consumer === plan.name ? row.member : [])).sort();
+      for (let part = 0; part < plan.partitions; part++) this.#assign(plan, part, members);
+    }
+  }
+
+  #assign(plan: ConsumerPlan, part: number, members: readonly string[]): void {
+    const id = `${plan.name} ${part}`;
+    const owner = members[(hash32(plan.name) + part) % members.length];
+    const worker = this.#workers.get(id);
+
+    if (owner !== this.#member) {
+      this.#stop(id);
+    } else if (worker === undefined && members.length > 1) {
+      // The previous owner gets one round to notice, so that effects are not run twice.
+      this.#workers.set(id, 'next round');
+    } else if (!(worker instanceof PartitionWorker)) {
+      this.#workers.set(id, new PartitionWorker(plan, part, this.#parts));
+    }
+  }
+
+  #stop(id: string): void {
+    const worker = this.#workers.get(id);
+    this.#workers.delete(id);
+    if (!(worker instanceof PartitionWorker)) return;
+
+    const stopped: Promise<void> = worker.close().then(() => void this.#stopping.delete(stopped));
+    this.#stopping.add(stopped);
+  }
+
+  /** Renews this instance's membership, and returns all members that are alive. */
+  async #renew(): Promise<Membership[]> {
+    const { service } = this.#parts;
+    const nowMs = this.#nowMs();
+    const expires = nowMs + limits.memberLeaseMs;
+
+    await this.#tables
+      .insertInto('holdfast_event_members')
+      .values(this.#plans.map(({ name }) => ({ service, consumer: name, member: this.#member, expires })))
+      .onConflict((conflict) =>
+        conflict.columns(['service', 'consumer', 'member']).doUpdateSet({ expires }),
+      )
+      .execute();
+
+    return this.#tables
+      .selectFrom('holdfast_event_members')
+      .select(['consumer', 'member'])
+      .where('service', '=', service)
+      .where('expires', '>', nowMs)
+      .execute();
+  }
+
+  #nowMs(): number {
+    return Math.floor(this.#parts.scope.host.clock.wallMs());
+  }
 }
 
 async function createCursors(plan: ConsumerPlan, { service, scope }: WorkerParts): Promise<void> {

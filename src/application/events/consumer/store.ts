@@ -1,7 +1,6 @@
 import { type Kysely, sql } from 'kysely';
 import type { Random } from '../../../foundation/host/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
-import { limits } from '../limits.ts';
 import { inTransaction, nextVersion, ownTables, type Partition, type Tables } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
 import { addReceipt, withoutReceived } from './receipts.ts';
@@ -105,7 +104,7 @@ export class PartitionStore {
   }
 
   /** Returns the first events of the key whose retry has been due the longest. */
-  due(at: CursorRow, nowMs: number): Promise<Parked[]> {
+  due(at: CursorRow, nowMs: number, countMax: number): Promise<Parked[]> {
     return this.#readAt(at, async (tx) => {
       const due = this.#parked(tx).select(['key', 'attempts']).where('due', '<=', nowMs);
       const first = await due.orderBy('due').limit(1).executeTakeFirst();
@@ -114,7 +113,7 @@ export class PartitionStore {
         .select(['id', 'attempts', 'event'])
         .where('key', '=', first.key)
         .orderBy('id')
-        .limit(first.attempts > 0 ? 1 : limits.batchMax)
+        .limit(first.attempts > 0 ? 1 : countMax)
         .execute();
       return rows.map((row) => ({ ...row, event: JSON.parse(row.event) as StoredEvent }));
     });

@@ -1,5 +1,6 @@
 import type { Kysely } from 'kysely';
 import { describeError, must } from '../../../foundation/std/index.ts';
+import { pauseMsAfter } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { EventMetrics } from '../metrics.ts';
@@ -8,7 +9,15 @@ import { pause, repeat, type Task } from '../repeat.ts';
 import { inTransaction, type Tables } from '../schema.ts';
 import type { Page, Pull, StoredEvent } from '../wire.ts';
 import { Delivery } from './delivery.ts';
-import { type Cursor, type CursorRow, type Failed, PartitionStore, StaleCursor } from './store.ts';
+import { PageProgress } from './page-progress.ts';
+import {
+  type Cursor,
+  type CursorRow,
+  type Failed,
+  type Parked,
+  PartitionStore,
+  StaleCursor,
+} from './store.ts';
 
 export interface WorkerParts {
   readonly service: string;
@@ -51,101 +60,111 @@ export class PartitionWorker {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
-    const { name, source, types, partitions: parts, isTransactional } = this.#plan;
-    const { service, scope } = this.#parts;
-    const own = { consumer: `${service}/${name}`, names: [...types.keys()], part: this.#part, parts };
+    const { host, log } = this.#parts.scope;
     let cursor = await this.#store.load();
+
     while (!signal.aborted) {
       cursor = await this.#retryDue(cursor, signal);
-      const { stream, position: after, mark } = cursor.row;
-      const waitMs = Math.max(0, Math.min(limits.waitMs, cursor.dueMs - this.#nowMs()));
-      const page = await this.#parts.pull(source, { ...own, stream, after, mark, waitMs }, signal);
-      const startMs = scope.host.clock.nowMs();
-      // A transaction finds out when it saves the cursor. An effect must not run for a stale one.
-      const isChecked = isTransactional && page.events.length > 0 && !cursor.hasParked;
-      if (!isChecked) cursor = await this.#store.load();
-      const isCurrent =
-        cursor.row.position === after && cursor.row.stream === stream && cursor.row.mark === mark;
-      const hasMoved = page.next !== after || page.stream !== stream || (page.mark ?? mark) !== mark;
-      if (isCurrent && (hasMoved || (page.lost ?? 0) > 0)) {
+      const pulledAt = cursor.row;
+      const page = await this.#pull(cursor, signal);
+      const startMs = host.clock.nowMs();
+
+      // A transaction notices a stale cursor when it saves it. An effect must not run for one.
+      const isCheckedOnSave = this.#plan.isTransactional && page.events.length > 0 && !cursor.hasParked;
+      if (!isCheckedOnSave) cursor = await this.#store.load();
+      if (isSamePosition(cursor.row, pulledAt) && changesCursor(page, pulledAt)) {
         cursor = await this.#consume(cursor, page, signal);
       }
-      if (this.#outage?.isLogged) scope.log.info('consuming events again', { consumer: name });
+
+      if (this.#outage?.isLogged) log.info('consuming events again', { consumer: this.#plan.name });
       this.#outage = undefined;
+
       // Resting after a page that took long makes batches grow with the load.
-      const restMs = Math.min(scope.host.clock.nowMs() - startMs - limits.quickPageMs, limits.restMsMax);
-      if (page.next - after < limits.batchMax && restMs > 0) await pause(scope.host.clock, restMs, signal);
+      const hasCaughtUp = page.next - pulledAt.position < limits.batchMax;
+      const restMs = Math.min(host.clock.nowMs() - startMs - limits.quickPageMs, limits.restMsMax);
+      if (hasCaughtUp && restMs > 0) await pause(host.clock, restMs, signal);
     }
+  }
+
+  #pull({ row, dueMs }: Cursor, signal: AbortSignal): Promise<Page> {
+    const { name, source, types, partitions } = this.#plan;
+    const pull: Pull = {
+      consumer: `${this.#parts.service}/${name}`,
+      names: [...types.keys()],
+      part: this.#part,
+      parts: partitions,
+      stream: row.stream,
+      after: row.position,
+      mark: row.mark,
+      waitMs: Math.max(0, Math.min(limits.waitMs, dueMs - this.#nowMs())),
+    };
+    return this.#parts.pull(source, pull, signal);
   }
 
   async #consume(cursor: Cursor, page: Page, signal: AbortSignal): Promise<Cursor> {
     this.#reportGap(cursor.row, page);
-    const store = this.#store;
-    let { row } = cursor;
-    const blocked = cursor.hasParked ? await store.blockedKeys(row, page.events) : new Set<string>();
-    let written = row;
-    const lost = row.lost + (page.lost ?? 0);
-    let rest = lost > 0 ? await store.withoutReceived(row, page.events) : page.events;
-    const { stream } = page;
-    const mark = page.mark ?? (stream === row.stream ? row.mark : '');
-    const save = async (tx: Kysely<Tables>, position: number): Promise<void> => {
-      written = await store.save(tx, row, { stream, position, mark, lost });
-      const taken = rest.filter((event) => event.position <= position);
-      await store.addReceipt(tx, taken);
-      await store.park(
-        tx,
-        taken.filter(({ key }) => blocked.has(key)),
-      );
-    };
-    const committed = (): void => {
-      row = written;
-      rest = rest.filter((event) => event.position > row.position);
-    };
+    const progress = await PageProgress.start(this.#store, cursor, page);
+
     do {
-      const free = rest.filter(({ key }) => !blocked.has(key));
-      const before = (index: number): number => (free[index]?.position ?? page.next + 1) - 1;
-      const { count, failure } = await this.#delivery.deliver(free, (tx, count) => save(tx, before(count)));
-      if (count > 0 || failure === undefined) committed();
-      this.#parts.metrics.handled(this.#plan.name, free.slice(0, count));
-      if (failure === undefined) continue;
-      const event = must(free[count], 'the failed event');
-      await this.#recordFailure(event, 1, failure.error, async (tx, failed) => {
-        await save(tx, event.position);
-        await store.park(tx, [event], failed);
-      });
-      committed();
-      blocked.add(event.key);
-    } while (rest.length > 0 && !signal.aborted);
-    return blocked.size > 0 ? store.load() : { ...cursor, row };
+      await this.#deliverNext(progress);
+    } while (!progress.isFinished && !signal.aborted);
+
+    return progress.hasBlockedKeys ? this.#store.load() : { ...cursor, row: progress.row };
+  }
+
+  /** Handles one batch of a page, and parks the event at which it failed. */
+  async #deliverNext(progress: PageProgress): Promise<void> {
+    const events = progress.deliverable();
+    const { count, failure } = await this.#delivery.deliver(events, (tx, handledCount) =>
+      progress.saveBefore(tx, events[handledCount]),
+    );
+    if (count > 0 || failure === undefined) progress.committed();
+    this.#parts.metrics.handled(this.#plan.name, events.slice(0, count));
+    if (failure === undefined) return;
+
+    const event = must(events[count], 'the failed event');
+    await this.#recordFailure(event, 1, failure.error, async (tx, failed) => {
+      await progress.saveThrough(tx, event.position);
+      await this.#store.park(tx, [event], failed);
+    });
+    progress.committed();
+    progress.block(event.key);
   }
 
   /** Retries for a bounded time, so that failing keys cannot starve the others. */
   async #retryDue(given: Cursor, signal: AbortSignal): Promise<Cursor> {
-    const [store, endMs] = [this.#store, this.#nowMs() + limits.batchMs];
+    const endMs = this.#nowMs() + limits.batchMs;
     let cursor = given;
+
     while (cursor.dueMs <= this.#nowMs() && !signal.aborted) {
-      const { row } = cursor;
-      const parked = await store.due(row, this.#nowMs());
-      if (parked.length === 0) return store.load();
-      const events = parked.map(({ event }) => event);
-      let written = row;
-      const { count, failure } = await this.#delivery.deliver(events, async (tx, count) => {
-        const { id, event } = must(parked[count - 1], 'a handled event');
-        written = await store.save(tx, row);
-        await store.release(tx, event.key, id, this.#nowMs());
-      });
-      this.#parts.metrics.handled(this.#plan.name, events.slice(0, count));
-      if (failure !== undefined) {
-        const { id, event, attempts } = must(parked[count], 'the failed event');
-        await this.#recordFailure(event, attempts + 1, failure.error, async (tx, failed) => {
-          await store.save(tx, count > 0 ? written : row);
-          await store.update(tx, id, failed);
-        });
-      }
-      cursor = await store.load();
-      if (this.#nowMs() >= endMs) break;
+      const parked = await this.#store.due(cursor.row, this.#nowMs(), this.#delivery.batchLengthMax);
+      if (parked.length > 0) await this.#retry(cursor.row, parked);
+
+      cursor = await this.#store.load();
+      if (parked.length === 0 || this.#nowMs() >= endMs) break;
     }
     return cursor;
+  }
+
+  /** Delivers the parked events of one key again. */
+  async #retry(row: CursorRow, parked: readonly Parked[]): Promise<void> {
+    const store = this.#store;
+    const events = parked.map(({ event }) => event);
+    let written = row;
+
+    const { count, failure } = await this.#delivery.deliver(events, async (tx, handledCount) => {
+      const { id, event } = must(parked[handledCount - 1], 'a handled event');
+      written = await store.save(tx, row);
+      await store.release(tx, event.key, id, this.#nowMs());
+    });
+    this.#parts.metrics.handled(this.#plan.name, events.slice(0, count));
+    if (failure === undefined) return;
+
+    const { id, event, attempts } = must(parked[count], 'the failed event');
+    await this.#recordFailure(event, attempts + 1, failure.error, async (tx, failed) => {
+      await store.save(tx, count > 0 ? written : row);
+      await store.update(tx, id, failed);
+    });
   }
 
   async #recordFailure(
@@ -154,16 +173,20 @@ export class PartitionWorker {
     cause: unknown,
     write: (tx: Kysely<Tables>, failed: Failed) => Promise<void>,
   ): Promise<void> {
-    const { name: consumer, attemptsMax, backoffMs } = this.#plan;
+    const { name: consumer, attemptsMax, backoff } = this.#plan;
     const { database, host, log } = this.#parts.scope;
+
     const isDead = attempts >= attemptsMax;
-    const pauseMs = Math.min(backoffMs * 2 ** (attempts - 1), limits.backoffMsMax);
-    const due = isDead ? null : this.#nowMs() + Math.ceil(pauseMs * (0.75 + host.random.fraction() / 2));
-    // PostgreSQL refuses NUL in a text.
-    const error = describeError(cause).replaceAll('\0', ' ').slice(0, limits.errorLengthMax);
-    await inTransaction(database, (tx) =>
-      write(tx, { state: isDead ? 'dead' : 'retrying', attempts, due, error }),
-    );
+    const pauseMs = pauseMsAfter({ earlierCount: attempts - 1, error: cause }, backoff, host);
+    const failed: Failed = {
+      state: isDead ? 'dead' : 'retrying',
+      attempts,
+      due: isDead ? null : this.#nowMs() + pauseMs,
+      // PostgreSQL refuses NUL in a text.
+      error: describeError(cause).replaceAll('\0', ' ').slice(0, limits.errorLengthMax),
+    };
+    await inTransaction(database, (tx) => write(tx, failed));
+
     this.#parts.metrics.failed(consumer);
     const fields = { consumer, event: event.name, event_id: event.id, attempts, error: cause };
     if (isDead) log.error({ status: 'dead letter', ...fields });
@@ -199,4 +222,13 @@ export class PartitionWorker {
   #nowMs(): number {
     return Math.floor(this.#parts.scope.host.clock.wallMs());
   }
+}
+
+function isSamePosition(one: CursorRow, other: CursorRow): boolean {
+  return one.position === other.position && one.stream === other.stream && one.mark === other.mark;
+}
+
+function changesCursor(page: Page, row: CursorRow): boolean {
+  const { next: position, stream, mark = row.mark, lost = 0 } = page;
+  return lost > 0 || !isSamePosition(row, { ...row, position, stream, mark });
 }

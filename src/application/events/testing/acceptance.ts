@@ -368,12 +368,14 @@ function restores(test: Test): void {
     await shop.start(sink());
     await poll(() => seen('a')).toEqual([1, 2, 3]);
     const receipts = shop.database('sink').updateTable('holdfast_event_receipts').set({ newest: 0 });
-    await receipts.where('ids', 'like', '% %').execute();
+    const last = sql`SELECT uid FROM holdfast_events ORDER BY id DESC LIMIT 1`;
+    const [{ uid }] = (await last.execute(database)).rows;
+    await receipts.where('ids', '<>', uid).execute();
     await shop.stop('sink');
     await shop.start(sink());
     await poll(() =>
       shop.database('sink').selectFrom('holdfast_event_receipts').select('ids').execute(),
-    ).toHaveLength(1);
+    ).toEqual([{ ids: uid }]);
   });
 
   test('ends a page at its size limit, and continues with the next event', async () => {

@@ -5,7 +5,7 @@ import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { QueuePlan } from '../options.ts';
 import type { ClaimedJob } from './claim.ts';
-import type { Outcome } from './outcomes.ts';
+import type { AttemptOutcome } from './outcomes.ts';
 
 /** A job that this instance has claimed. */
 export class Attempt {
@@ -62,7 +62,7 @@ export class Attempt {
     this.#abort?.(this.revocation);
   }
 
-  failure(error: unknown): Outcome {
+  failure(error: unknown): AttemptOutcome {
     const { host } = this.#scope;
     const { attemptsMax } = this.plan;
     const { attempts } = this.job;

@@ -37,11 +37,16 @@ export class Lease {
   async acquire(): Promise<string> {
     if (this.member !== undefined && this.isHeldBy(this.member)) return this.member;
     this.#lose();
+
     const { clock, random } = this.#context.host;
-    const [member, sentMs] = [Buffer.from(random.bytes(8)).toString('hex'), clock.nowMs()];
-    await this.#store.query('INSERT INTO holdfast_job_members VALUES (:service, :member, 0)', { member });
+    const member = Buffer.from(random.bytes(8)).toString('hex');
+    const sentMs = clock.nowMs();
+    await this.#store.leaseQuery('INSERT INTO holdfast_job_members VALUES (:service, :member, 0)', {
+      member,
+    });
     this.member = member;
     this.#extend(sentMs);
+
     const every = { intervalMs: limits.heartbeatMs, status: 'lease of jobs not renewed' };
     this.#heartbeat = new Poller(this.#context, every, () => this.#renew(member));
     this.#heartbeat.within(limits.heartbeatMs);
@@ -53,13 +58,15 @@ export class Lease {
     if (member === undefined) return;
     this.#lose();
     // If this fails, another instance removes the row.
-    await this.#store.query(`DELETE FROM holdfast_job_members WHERE ${ownRow}`, { member }).catch(() => {});
+    await this.#store
+      .leaseQuery(`DELETE FROM holdfast_job_members WHERE ${ownRow}`, { member })
+      .catch(() => {});
   }
 
   async #renew(member: string): Promise<void> {
     const sentMs = this.#context.host.clock.nowMs();
     const text = `UPDATE holdfast_job_members SET beat = beat + 1 WHERE ${ownRow} RETURNING 1`;
-    const { length } = await this.#store.query(text, { member });
+    const { length } = await this.#store.leaseQuery(text, { member });
     if (member !== this.member) return;
     if (length > 0) this.#extend(sentMs);
     else this.#lose();

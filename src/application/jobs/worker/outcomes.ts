@@ -5,7 +5,7 @@ import { limits } from '../limits.ts';
 import type { JobRow } from '../schema.ts';
 import type { Query, Store } from '../store.ts';
 
-export type Outcome =
+export type AttemptOutcome =
   | { readonly type: 'done' }
   /** A failure without a due time makes the job a dead letter. */
   | {

@@ -4,9 +4,9 @@ import type { JobMetrics } from '../metrics.ts';
 import type { QueuePlan } from '../options.ts';
 import type { Query, Store } from '../store.ts';
 import { Attempt } from './attempt.ts';
-import { type Claim, claim, promote } from './claim.ts';
+import { type Claim, type ClaimedJob, claim, promote } from './claim.ts';
 import type { Lease } from './lease.ts';
-import { complete, fail, type Outcome, regainKeys, release } from './outcomes.ts';
+import { type AttemptOutcome, complete, fail, regainKeys, release } from './outcomes.ts';
 
 export interface QueueParts {
   readonly store: Store;
@@ -16,7 +16,18 @@ export interface QueueParts {
   readonly metrics: JobMetrics;
 }
 
-type Outcomes = readonly (readonly [Attempt, Outcome])[];
+interface EndedAttempt {
+  readonly attempt: Attempt;
+  readonly outcome: AttemptOutcome;
+}
+
+interface RoundResult {
+  /** When the next delayed job is due, if the round has looked. */
+  readonly nextDueMs: number;
+  readonly claimed: Claim | undefined;
+}
+
+const isSuspect = ({ interruptions }: ClaimedJob): boolean => interruptions >= limits.suspectAfter;
 
 /** What one instance knows of a queue. A round records outcomes and claims jobs in one transaction. */
 export class Queue {
@@ -28,7 +39,7 @@ export class Queue {
   hasSuspect = false;
   dueMs = Number.POSITIVE_INFINITY;
   readonly #parts: QueueParts;
-  readonly #outcomes = new Map<Attempt, Outcome>();
+  readonly #outcomes = new Map<Attempt, AttemptOutcome>();
   #lastGroup: string | undefined;
 
   constructor(plan: QueuePlan, parts: QueueParts) {
@@ -42,17 +53,17 @@ export class Queue {
   }
 
   get runsSuspect(): boolean {
-    return [...this.held.values()].some(({ job }) => job.interruptions >= limits.suspectAfter);
+    return [...this.held.values()].some(({ job }) => isSuspect(job));
   }
 
-  end(attempt: Attempt, outcome: Outcome): void {
-    if (this.held.get(attempt.job.id) === attempt && !this.#outcomes.has(attempt))
-      this.#outcomes.set(attempt, outcome);
+  end(attempt: Attempt, outcome: AttemptOutcome): void {
+    const isHeld = this.held.get(attempt.job.id) === attempt;
+    if (isHeld && !this.#outcomes.has(attempt)) this.#outcomes.set(attempt, outcome);
   }
 
+  /** Drops an attempt without storing an outcome. The room that it leaves is worth another claim. */
   forget(attempt: Attempt): void {
-    if (this.held.get(attempt.job.id) === attempt) this.held.delete(attempt.job.id);
-    this.#outcomes.delete(attempt);
+    this.#remove(attempt);
     this.hasReady = true;
   }
 
@@ -64,96 +75,130 @@ export class Queue {
     const { store, scope, lease } = this.#parts;
     const { plan } = this;
     const wallMs = (): number => Math.floor(scope.host.clock.wallMs());
-    const outcomes = [...this.#outcomes];
+
+    const ended = Array.from(this.#outcomes, ([attempt, outcome]) => ({ attempt, outcome }));
     const takesSuspect = this.hasSuspect && allowsSuspect;
     const isDue = this.dueMs <= wallMs();
-    const wants = count > 0 && (this.hasReady || isDue || takesSuspect || outcomes.length > 0);
-    if (!wants && !isDue && outcomes.length === 0) return [];
-    const owner = wants ? await lease.acquire() : undefined;
+    const hasChanges = isDue || ended.length > 0;
+    const shouldClaim = count > 0 && (this.hasReady || takesSuspect || hasChanges);
+    if (!shouldClaim && !hasChanges) return [];
+
+    const owner = shouldClaim ? await lease.acquire() : undefined;
+
     // The hints are reset first, so that a commit during the round is not missed.
-    if (wants) this.hasReady = false;
+    if (shouldClaim) this.hasReady = false;
     if (isDue) this.dueMs = Number.POSITIVE_INFINITY;
-    const [recorded, { nextMs, taken }] = await this.#recordAnd(outcomes, async (query) => {
-      // Jobs are promoted even without free capacity, so that priorities and groups apply as soon as there is
-      // some.
-      const nextMs = isDue ? await promote(store, query, plan.name, wallMs()) : Infinity;
-      if (owner === undefined) return { nextMs };
+
+    const [recorded, { nextDueMs, claimed }] = await this.#recordAnd(ended, async (query) => {
+      // Jobs are promoted even without room, so that priorities and groups apply as soon as there is some.
+      const nextDueMs = isDue ? await promote(store, query, plan.name, wallMs()) : Infinity;
+      if (owner === undefined) return { nextDueMs, claimed: undefined };
+
       const request = { plan, owner, count, takesSuspect, afterGroup: this.#lastGroup, wallMs };
-      return { nextMs, taken: await claim(store, query, request) };
+      return { nextDueMs, claimed: await claim(store, query, request) };
     });
-    for (const [attempt, outcome] of recorded) this.#report(attempt, outcome);
-    const { hasReady } = this;
-    for (const [attempt] of outcomes) this.forget(attempt);
-    this.hasReady = hasReady || (taken?.hasMore ?? true);
-    this.dueMs = Math.min(this.dueMs, nextMs, taken?.retryAtMs ?? Infinity);
-    if (owner === undefined || taken === undefined) return [];
-    if (takesSuspect) this.hasSuspect = taken.jobs.some((job) => job.interruptions >= limits.suspectAfter);
-    return this.#hold(taken, owner);
+
+    for (const each of recorded) this.#report(each);
+    for (const { attempt } of ended) this.#remove(attempt);
+
+    this.hasReady ||= claimed?.hasMore ?? true;
+    this.dueMs = Math.min(this.dueMs, nextDueMs, claimed?.retryAtMs ?? Infinity);
+    if (owner === undefined || claimed === undefined) return [];
+
+    if (takesSuspect) this.hasSuspect = claimed.jobs.some(isSuspect);
+    return this.#hold(claimed, owner);
   }
 
-  /**
-   * Many successes get a transaction of their own, unless the claim has to see the capacity that they free.
-   */
-  async #recordAnd<T>(outcomes: Outcomes, work: (query: Query) => Promise<T>): Promise<[Outcomes, T]> {
+  #remove(attempt: Attempt): void {
+    if (this.held.get(attempt.job.id) === attempt) this.held.delete(attempt.job.id);
+    this.#outcomes.delete(attempt);
+  }
+
+  async #recordAnd(
+    ended: readonly EndedAttempt[],
+    work: (query: Query) => Promise<RoundResult>,
+  ): Promise<[EndedAttempt[], RoundResult]> {
     const { store } = this.#parts;
-    const isParallel =
-      !store.isSqlite &&
-      (this.plan.concurrency ?? this.plan.groupConcurrency) === undefined &&
-      outcomes.length >= limits.parallelOutcomesMin &&
-      outcomes.every(([, { type }]) => type === 'done');
-    const record = (query: Query) => this.#record(query, outcomes);
-    if (!isParallel) return store.transaction(async (query) => [await record(query), await work(query)]);
-    const both = [store.transaction(record), store.transaction(work)] as const;
+    const record = (query: Query): Promise<EndedAttempt[]> => this.#record(query, ended);
+    if (!this.#recordsInParallel(ended)) {
+      return store.transaction(async (query) => [await record(query), await work(query)]);
+    }
+
     // Both must end before the next poll, which hands back any claim that is dropped here.
+    const both = [store.transaction(record), store.transaction(work)] as const;
     await Promise.allSettled(both);
     return Promise.all(both);
+  }
+
+  /** Many successes get a transaction of their own, unless the claim has to see the room that they leave. */
+  #recordsInParallel(ended: readonly EndedAttempt[]): boolean {
+    const { concurrency, groupConcurrency } = this.plan;
+    const hasSharedLimit = concurrency !== undefined || groupConcurrency !== undefined;
+    if (hasSharedLimit || this.#parts.store.isSqlite) return false;
+
+    return (
+      ended.length >= limits.parallelOutcomesMin && ended.every(({ outcome }) => outcome.type === 'done')
+    );
   }
 
   #hold({ jobs, lastGroup }: Claim, owner: string): Attempt[] {
     const { scope, lease, metrics } = this.#parts;
     this.#lastGroup = lastGroup ?? this.#lastGroup;
     if (!lease.isHeldBy(owner)) return [];
+
     metrics.started(this.plan.name, jobs);
     return jobs.map((job) => {
-      const attempt = new Attempt(job, this.plan, owner, scope);
       const earlier = this.held.get(job.id);
-      earlier?.revoke('The database has lost the claim of this attempt.');
-      if (earlier !== undefined) this.forget(earlier);
+      if (earlier !== undefined) {
+        earlier.revoke('The database has lost the claim of this attempt.');
+        this.forget(earlier);
+      }
+
+      const attempt = new Attempt(job, this.plan, owner, scope);
       this.held.set(job.id, attempt);
       return attempt;
     });
   }
 
-  /** Returns the outcomes that are worth reporting. */
-  async #record(query: Query, outcomes: Outcomes): Promise<Outcomes> {
+  /** Stores the outcomes, and returns the successes and failures among them that still applied. */
+  async #record(query: Query, ended: readonly EndedAttempt[]): Promise<EndedAttempt[]> {
     const { store } = this.#parts;
     // All outcomes have one owner, because a lost lease makes the queue forget its attempts.
-    const owner = outcomes[0]?.[0].owner ?? '';
-    const of = (type: Outcome['type']) => outcomes.filter(([, outcome]) => outcome.type === type);
-    const idsOf = (type: Outcome['type']): string[] => of(type).map(([{ job }]) => job.id);
-    await complete(store, query, owner, idsOf('done'));
-    await release(store, query, { ids: idsOf('handed back'), owner, isInterrupted: false });
-    const recorded = of('done');
-    const failed: Attempt['job'][] = [];
-    for (const [attempt, outcome] of outcomes) {
-      if (outcome.type !== 'failed') continue;
-      if (!(await fail(query, { ...outcome, id: attempt.job.id, owner: attempt.owner }))) continue;
-      recorded.push([attempt, outcome]);
-      failed.push(attempt.job);
+    const owner = ended[0]?.attempt.owner ?? '';
+    const idOf = ({ attempt }: EndedAttempt): string => attempt.job.id;
+
+    const done = ended.filter(({ outcome }) => outcome.type === 'done');
+    await complete(store, query, owner, done.map(idOf));
+
+    const handedBack = ended.filter(({ outcome }) => outcome.type === 'handed back');
+    await release(store, query, { ids: handedBack.map(idOf), owner, isInterrupted: false });
+
+    const failed: EndedAttempt[] = [];
+    for (const each of ended) {
+      if (each.outcome.type !== 'failed') continue;
+      const wasStillOwned = await fail(query, { ...each.outcome, id: idOf(each), owner });
+      if (wasStillOwned) failed.push(each);
     }
-    await regainKeys(store, query, failed);
-    return recorded;
+
+    const failedJobs = failed.map(({ attempt }) => attempt.job);
+    await regainKeys(store, query, failedJobs);
+    return [...done, ...failed];
   }
 
-  #report({ job }: Attempt, outcome: Outcome): void {
+  #report({ attempt: { job }, outcome }: EndedAttempt): void {
     const { scope, metrics } = this.#parts;
     const { name } = this.plan;
     metrics.ended(name, outcome.type === 'failed' ? 'failed' : 'succeeded');
     if (outcome.type !== 'failed') return;
+
     const { dueMs, error } = outcome;
     const fields = { job: name, job_id: job.id, attempts: job.attempts + 1, error };
-    if (dueMs === undefined) scope.log.error({ status: 'dead letter', ...fields });
-    else scope.log.warn({ status: 'job failed', ...fields });
-    this.dueMs = Math.min(this.dueMs, dueMs ?? Number.POSITIVE_INFINITY);
+    if (dueMs === undefined) {
+      scope.log.error({ status: 'dead letter', ...fields });
+      return;
+    }
+
+    scope.log.warn({ status: 'job failed', ...fields });
+    this.dueMs = Math.min(this.dueMs, dueMs);
   }
 }

@@ -1,19 +1,20 @@
 import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
+import { sharesTransaction } from '../../background/index.ts';
 import { limits } from '../limits.ts';
 import type { QueuePlan } from '../options.ts';
 import type { Store } from '../store.ts';
 import type { Attempt } from './attempt.ts';
-import { complete, type Outcome } from './outcomes.ts';
+import { type AttemptOutcome, complete } from './outcomes.ts';
 
 /** Reports the end of an attempt. With `committed` or `lost` there is no outcome left to store. */
-type Ended = (attempt: Attempt, result: Outcome | 'committed' | 'lost') => void;
+type Ended = (attempt: Attempt, result: AttemptOutcome | 'committed' | 'lost') => void;
 
 class LeaseLost extends Error {}
 
 /**
- * Runs the attempts of `handle`. Quick ones share a transaction and run one after the other, which saves
- * commits and conflicts. Slow ones get further transactions beside them.
+ * Runs the attempts of `handle`, a few transactions at a time. Attempts that may share a transaction run in
+ * it one after the other, and get further transactions beside them only if they are slow.
  */
 export class Transactions {
   readonly #store: Store;
@@ -56,40 +57,47 @@ export class Transactions {
 
   #begin(): void {
     this.#timer?.cancel();
+    const next = this.#repeats[0]?.[0] ?? this.#pending[0];
     const openMax = this.#store.isSqlite ? 1 : limits.transactionsMax;
-    if (this.#pending.length + this.#repeats.length === 0 || this.#openCount >= openMax) return;
+    if (next === undefined || this.#openCount >= openMax) return;
+
     const waitMs = this.#newestAtMs + limits.slowBatchMs - this.#clock.nowMs();
-    if (this.#openCount > 0 && waitMs > 0) {
+    const mayJoinOpenOne = this.#shares(next) && this.#openCount > 0 && waitMs > 0;
+    if (mayJoinOpenOne) {
       this.#timer = this.#clock.setTimer(waitMs, () => this.#begin());
       return;
     }
+
     const repeat = this.#repeats.shift();
     this.#openCount += 1;
     this.#newestAtMs = this.#clock.nowMs();
-    void this.#run(repeat ?? this.#pending.splice(0, 1), repeat === undefined).then(() => {
+    void this.#run(repeat ?? this.#pending.splice(0, 1), repeat !== undefined).then(() => {
       this.#openCount -= 1;
       this.#begin();
     });
     this.#begin();
   }
 
-  async #run(batch: Attempt[], mayGrow: boolean): Promise<void> {
+  async #run(batch: Attempt[], isRepeat: boolean): Promise<void> {
     const store = this.#store;
     const { owner } = batch[0] as Attempt;
+    const startMs = this.#clock.nowMs();
     let current: Attempt | undefined;
+
     try {
       await store.database.transaction().execute(async (tx) => {
         if (store.isSqlite) this.#writing = batch;
+
         const endMs = this.#clock.nowMs() + limits.batchMs;
         for (current of batch) {
           await current.run({ tx });
-          const takesMore = mayGrow && current === batch.at(-1) && this.#clock.nowMs() < endMs;
-          if (takesMore && this.#pending[0]?.owner === owner) batch.push(this.#pending.shift() as Attempt);
+          const hasRoom = !isRepeat && current === batch.at(-1) && this.#clock.nowMs() < endMs;
+          if (hasRoom && this.#nextMayJoin(current)) batch.push(this.#pending.shift() as Attempt);
         }
         current = undefined;
+
         const query = store.within(tx);
         const ids = batch.map(({ job }) => job.id);
-        await store.preferIndexes(query);
         if ((await complete(store, query, owner, ids)) < ids.length) throw new LeaseLost();
         if (batch.some(({ revocation }) => revocation !== undefined)) throw new LeaseLost();
       });
@@ -98,9 +106,28 @@ export class Transactions {
     } finally {
       this.#writing = [];
     }
-    for (const [plan, { length }] of Map.groupBy(mayGrow ? batch : [], ({ plan }) => plan))
-      this.#windows.set(plan, Math.max(limits.transactionsMax * length, this.windowOf(plan) >> 1));
+
+    if (!isRepeat) this.#resizeWindows(batch, this.#clock.nowMs() - startMs);
     for (const attempt of batch) this.#ended(attempt, 'committed');
+  }
+
+  #shares({ plan }: Attempt): boolean {
+    return sharesTransaction(plan, this.#store.isSqlite);
+  }
+
+  #nextMayJoin(last: Attempt): boolean {
+    const [next] = this.#pending;
+    return next?.owner === last.owner && this.#shares(last) && this.#shares(next);
+  }
+
+  /** A queue holds as many attempts as keep its transactions busy for the duration of one batch. */
+  #resizeWindows(batch: readonly Attempt[], durationMs: number): void {
+    const singleCount = Math.ceil(limits.batchMs / Math.max(1, durationMs));
+
+    for (const [plan, attempts] of Map.groupBy(batch, ({ plan }) => plan)) {
+      const count = sharesTransaction(plan, this.#store.isSqlite) ? attempts.length : singleCount;
+      this.#windows.set(plan, Math.max(limits.transactionsMax * count, this.windowOf(plan) >> 1));
+    }
   }
 
   /**
@@ -108,13 +135,16 @@ export class Transactions {
    * out.
    */
   #failed(batch: readonly Attempt[], thrower: Attempt | undefined, error: unknown): void {
-    const blamed = batch.length === 1 ? batch[0] : isFromDatabase(error) ? undefined : thrower;
-    const others = batch.filter((attempt) => attempt !== blamed);
-    if (blamed === undefined) this.#repeats.push(...others.map((attempt) => [attempt]));
-    else {
-      if (others.length > 0) this.#repeats.push(others);
-      this.#ended(blamed, error instanceof LeaseLost ? 'lost' : blamed.failure(error));
+    const suspect = isFromDatabase(error) ? undefined : thrower;
+    const blamed = batch.length === 1 ? batch[0] : suspect;
+    if (blamed === undefined) {
+      this.#repeats.push(...batch.map((attempt) => [attempt]));
+      return;
     }
+
+    const others = batch.filter((attempt) => attempt !== blamed);
+    if (others.length > 0) this.#repeats.push(others);
+    this.#ended(blamed, error instanceof LeaseLost ? 'lost' : blamed.failure(error));
   }
 }
 

@@ -1,5 +1,5 @@
 import { after } from '../../../foundation/host/index.ts';
-import { Poller, settlesWithin } from '../../background/index.ts';
+import { type Drainable, Poller, settlesWithin } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { JobMetrics } from '../metrics.ts';
@@ -8,7 +8,7 @@ import type { Schedules } from '../schedules.ts';
 import type { Store } from '../store.ts';
 import type { Attempt } from './attempt.ts';
 import { Lease, Takeover } from './lease.ts';
-import { type Outcome, release } from './outcomes.ts';
+import { type AttemptOutcome, release } from './outcomes.ts';
 import { Queue } from './queue.ts';
 import { survey } from './survey.ts';
 import { Transactions } from './transactions.ts';
@@ -21,7 +21,7 @@ interface WorkerParts {
 }
 
 /** Runs the jobs of one instance. One loop makes all claims, so that they share few transactions. */
-export class Worker {
+export class Worker implements Drainable {
   readonly #parts: WorkerParts;
   readonly #queues: ReadonlyMap<string, Queue>;
   readonly #lease: Lease;
@@ -33,7 +33,6 @@ export class Worker {
   #isStarted = false;
   /** Set once the instance is stopping, and called when it holds no job. */
   #onIdle: (() => void) | undefined;
-  #closed: Promise<void> | undefined;
 
   constructor(plans: readonly QueuePlan[], parts: WorkerParts) {
     const { store, scope } = parts;
@@ -71,80 +70,107 @@ export class Worker {
     if (this.#isStarted) this.#poller.within(Math.max(0, delayMs));
   }
 
-  close(): Promise<void> {
-    this.#closed ??= this.#close();
-    return this.#closed;
+  finish(): Promise<void> {
+    const idle = this.#whenIdle();
+    for (const attempt of this.#transactions.takePending()) this.#ended(attempt, { type: 'handed back' });
+    return idle;
   }
 
-  async #close(): Promise<void> {
-    const { clock } = this.#parts.scope.host;
-    const idle = new Promise<void>((resolve) => {
-      this.#onIdle = resolve;
-    });
-    for (const attempt of this.#transactions.takePending()) this.#ended(attempt, { type: 'handed back' });
-    this.#poller.within(0);
-    if (!(await settlesWithin(clock, idle, limits.finishMs))) {
-      const left = this.#attempts();
-      for (const attempt of left) attempt.revoke('The instance is stopping.');
-      if (left.length > 0) await after(clock, limits.abortMs);
-      for (const attempt of left) this.#queueOf(attempt).end(attempt, { type: 'handed back' });
-      this.#poller.within(0);
-      await settlesWithin(clock, idle, limits.leaseMs / 2);
-    }
+  async release(hasFinished: boolean): Promise<void> {
+    if (!hasFinished) await this.#abortAttempts();
+
     this.#poller.close();
-    await settlesWithin(clock, this.#lease.giveUp(), limits.abortMs);
+    await settlesWithin(this.#parts.scope.host.clock, this.#lease.giveUp(), limits.abortMs);
+  }
+
+  get #isStopping(): boolean {
+    return this.#onIdle !== undefined;
+  }
+
+  #whenIdle(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onIdle = resolve;
+      this.#poller.within(0);
+    });
+  }
+
+  async #abortAttempts(): Promise<void> {
+    const { clock } = this.#parts.scope.host;
+    const left = this.#attempts();
+
+    for (const attempt of left) attempt.revoke('The instance is stopping.');
+    if (left.length > 0) await after(clock, limits.abortMs);
+
+    for (const attempt of left) this.#queueOf(attempt).end(attempt, { type: 'handed back' });
+    await settlesWithin(clock, this.#whenIdle(), limits.leaseMs / 2);
   }
 
   async #tick(): Promise<void> {
     const { scope, schedules } = this.#parts;
     const { clock } = scope.host;
+
+    // A part that fails must not hold up the others.
     const errors: unknown[] = [];
-    const guarded = (work: Promise<unknown> | undefined) =>
-      work?.catch((error: unknown) => errors.push(error));
-    if (this.#onIdle === undefined) {
-      if (clock.nowMs() >= this.#surveyAtMs) await guarded(this.#survey());
-      await guarded(schedules?.fire((name) => this.added(name, 0)));
+    const collect = (error: unknown): void => void errors.push(error);
+    if (!this.#isStopping) {
+      if (clock.nowMs() >= this.#surveyAtMs) await this.#survey().catch(collect);
+      await schedules?.fire((name) => this.added(name, 0)).catch(collect);
     }
-    for (const queue of this.#queues.values()) await guarded(this.#serve(queue));
-    if ([...this.#queues.values()].some(({ held }) => held.size > 0)) this.#busyAtMs = clock.nowMs();
-    else if (this.#onIdle !== undefined) return this.#onIdle();
+    for (const queue of this.#queues.values()) await this.#serve(queue).catch(collect);
+
+    const holdsJobs = [...this.#queues.values()].some(({ held }) => held.size > 0);
+    if (holdsJobs) this.#busyAtMs = clock.nowMs();
+    else if (this.#isStopping) return this.#onIdle?.();
     else if (clock.nowMs() - this.#busyAtMs > limits.idleMs) await this.#lease.giveUp();
+
     if (errors.length > 0) throw errors[0];
-    if (this.#onIdle !== undefined) return;
-    const nextMs = Math.min(
-      schedules?.nextMs ?? Infinity,
-      ...[...this.#queues.values()].map((queue) =>
-        queue.hasReady && this.#roomIn(queue) > 0 ? 0 : queue.dueMs,
-      ),
-    );
-    this.#poller.within(Math.max(0, Math.min(nextMs - clock.wallMs(), this.#surveyAtMs - clock.nowMs())));
+    if (!this.#isStopping) this.#scheduleTick();
+  }
+
+  #scheduleTick(): void {
+    const { scope, schedules } = this.#parts;
+    const { clock } = scope.host;
+
+    const dueTimes = [...this.#queues.values()].map((queue) => {
+      const canClaim = queue.hasReady && this.#roomIn(queue) > 0;
+      return canClaim ? 0 : queue.dueMs;
+    });
+    const untilDueMs = Math.min(schedules?.nextMs ?? Infinity, ...dueTimes) - clock.wallMs();
+    const untilSurveyMs = this.#surveyAtMs - clock.nowMs();
+    this.#poller.within(Math.max(0, Math.min(untilDueMs, untilSurveyMs)));
   }
 
   async #serve(queue: Queue): Promise<void> {
+    const { clock } = this.#parts.scope.host;
     const allowsSuspect = queue.hasSuspect && ![...this.#queues.values()].some((each) => each.runsSuspect);
+
     // A queue that waits for a limit keeps the lease too, or each poll would write a new one.
-    if (queue.hasReady) this.#busyAtMs = this.#parts.scope.host.clock.nowMs();
+    if (queue.hasReady) this.#busyAtMs = clock.nowMs();
     const attempts = await queue.round(this.#roomIn(queue), allowsSuspect);
-    if (attempts.length > 0) this.#busyAtMs = this.#parts.scope.host.clock.nowMs();
-    if (this.#onIdle !== undefined)
+    if (attempts.length > 0) this.#busyAtMs = clock.nowMs();
+
+    if (this.#isStopping) {
       for (const attempt of attempts) this.#ended(attempt, { type: 'handed back' });
-    else if (queue.plan.isTransactional) this.#transactions.add(attempts);
-    else {
-      for (const attempt of attempts) {
-        attempt.run().then(
-          () => this.#ended(attempt, { type: 'done' }),
-          (error: unknown) => this.#ended(attempt, attempt.failure(error)),
-        );
-      }
+    } else if (queue.plan.isTransactional) {
+      this.#transactions.add(attempts);
+    } else {
+      for (const attempt of attempts) this.#runEffect(attempt);
     }
+  }
+
+  #runEffect(attempt: Attempt): void {
+    attempt.run().then(
+      () => this.#ended(attempt, { type: 'done' }),
+      (error: unknown) => this.#ended(attempt, attempt.failure(error)),
+    );
   }
 
   #roomIn({ plan, busyCount }: Queue): number {
     const window = plan.isTransactional ? this.#transactions.windowOf(plan) : Number.POSITIVE_INFINITY;
-    return this.#onIdle === undefined ? Math.min(plan.instanceConcurrency, window) - busyCount : 0;
+    return this.#isStopping ? 0 : Math.min(plan.instanceConcurrency, window) - busyCount;
   }
 
-  #ended(attempt: Attempt, result: Outcome | 'committed' | 'lost'): void {
+  #ended(attempt: Attempt, result: AttemptOutcome | 'committed' | 'lost'): void {
     const queue = this.#queueOf(attempt);
     if (result === 'committed') this.#parts.metrics.ended(queue.plan.name, 'succeeded');
     else if (attempt.revocation !== undefined) return;
@@ -156,7 +182,9 @@ export class Worker {
   async #survey(): Promise<void> {
     const { store, scope, schedules } = this.#parts;
     const { clock } = scope.host;
-    const [{ member }, sentMs] = [this.#lease, clock.nowMs()];
+    const { member } = this.#lease;
+    const sentMs = clock.nowMs();
+
     this.#surveyAtMs = sentMs + limits.pollMs;
     const { waiting, beats, owned, contested } = await survey(
       store,
@@ -170,6 +198,7 @@ export class Worker {
     // No instance holds a lease, so none needs a takeover. `poll` may have requested another survey
     // meanwhile.
     if (beats.size === 0 && this.#surveyAtMs > 0) this.#surveyAtMs = sentMs + limits.idlePollMs;
+
     schedules?.defend(contested);
     for (const { state, name, atMs } of waiting) {
       const queue = this.#queues.get(name) as Queue;
@@ -177,6 +206,7 @@ export class Worker {
       else if (state === 'suspect') queue.hasSuspect = true;
       else queue.dueMs = Math.min(queue.dueMs, atMs);
     }
+
     const strays = new Set(owned);
     for (const attempt of this.#attempts())
       if (!strays.delete(attempt.job.id)) this.#drop(attempt, 'The job was cancelled or taken over.');
@@ -185,6 +215,7 @@ export class Worker {
       const jobs = { ids: [...strays], owner: member, isInterrupted: false };
       await store.transaction((query) => release(store, query, jobs));
     }
+
     if (await this.#takeover.observe(beats)) this.#surveyAtMs = clock.nowMs() + limits.batchMs;
   }
 

@@ -81,7 +81,16 @@ export class Coordinator {
       return record;
     });
     const stored = (record: TransactionRecord): void => this.#outcomes.stored(record);
-    this.#scheduler = new Scheduler({ context, log, definitions, retentionMs, onStuckCount, stored });
+    const isAwaited = (id: string): boolean => this.#outcomes.isAwaited(id);
+    this.#scheduler = new Scheduler({
+      context,
+      log,
+      definitions,
+      retentionMs,
+      onStuckCount,
+      stored,
+      isAwaited,
+    });
   }
 
   clientOf(definition: TransactionDefinition): TransactionClient<unknown, Record<string, unknown>> {

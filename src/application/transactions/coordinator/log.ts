@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import { CompiledQuery, type Kysely } from 'kysely';
 import type { Host } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { type AnyTables, type Database, sql } from '../../../storage/database/index.ts';
+import { type AnyTables, bookkeeping, type Database, sql } from '../../../storage/database/index.ts';
 import { Batcher } from '../../background/index.ts';
 import { draftOf, stateOf, type TransactionRecord, type TransactionState } from '../core/record.ts';
 import { limits } from '../limits.ts';
@@ -36,9 +36,11 @@ export class TransactionLog {
   readonly id: string;
   readonly #database: Database<AnyTables>;
   readonly #plain: Executor;
+  /** Every write of a record may begin or renew a lease. */
+  readonly #urgent: Executor;
   readonly #host: Host;
   readonly #table: string;
-  readonly #isSqlite: boolean;
+  readonly isSqlite: boolean;
   readonly #inserts: Batcher<NewRow>;
   readonly #updates: Batcher<TransactionRecord>;
 
@@ -47,26 +49,31 @@ export class TransactionLog {
     await database.migrate(`${service}/coordinator`, coordinatorMigrations(prefix));
     const identity = sql<{ id: string }>`INSERT INTO ${sql.table(`${prefix}_log_identity`)} (one, id)
       VALUES (1, ${newId(host)}) ON CONFLICT (one) DO UPDATE SET one = 1 RETURNING id`;
-    const { rows } = await identity.execute(database.withoutPlugins());
+    const { rows } = await identity.execute(bookkeeping(database));
     return new TransactionLog(database, host, `${prefix}_log`, rows[0]?.id as string);
   }
 
   private constructor(database: Database<AnyTables>, host: Host, table: string, id: string) {
     this.id = id;
     this.#database = database;
-    this.#plain = database.withoutPlugins();
+    this.#plain = bookkeeping(database);
+    this.#urgent = bookkeeping(database, 'lease');
     this.#host = host;
     this.#table = table;
-    this.#isSqlite = database.status().system === 'sqlite';
-    this.#inserts = new Batcher(host.clock, (rows) => this.#insert(this.#plain, rows));
-    this.#updates = new Batcher(host.clock, (records) => this.#update(this.#plain, records));
+    this.isSqlite = database.status().system === 'sqlite';
+    this.#inserts = new Batcher(host.clock, (rows) => this.#insert(this.#urgent, rows));
+    this.#updates = new Batcher(host.clock, (records) => this.#update(this.#urgent, records));
   }
 
   /** Stores a new record and returns it, or returns the earlier one with the same key. */
   async create(record: TransactionRecord, key: string | null, tx?: Executor): Promise<TransactionRecord> {
     const row = { id: record.id, key, record };
     for (;;) {
-      if (tx === undefined ? await this.#inserts.add(row) : (await this.#insert(tx, [row])).size > 0) {
+      if (
+        tx === undefined
+          ? await this.#inserts.add(row)
+          : (await this.#insert(bookkeeping(tx), [row])).size > 0
+      ) {
         return record;
       }
       const earlier = await this.findByKey(key, tx);
@@ -76,15 +83,25 @@ export class TransactionLog {
 
   /** Applies `change` to the newest version, starting from `known`, and returns what it has stored. */
   async change(known: TransactionRecord, change: Change, tx?: Executor): Promise<TransactionRecord> {
-    for (let record = known; ; record = await this.get(known.id, tx)) {
+    for (let record = known; ; record = await this.#reread(known.id, tx)) {
       const draft = draftOf(record);
       draft.version += 1;
       draft.updatedMs = Math.floor(this.#host.clock.wallMs());
       change(draft, draft.updatedMs);
-      if (tx === undefined ? await this.#updates.add(draft) : (await this.#update(tx, [draft])).size > 0) {
+      if (
+        tx === undefined
+          ? await this.#updates.add(draft)
+          : (await this.#update(bookkeeping(tx), [draft])).size > 0
+      ) {
         return draft;
       }
     }
+  }
+
+  async #reread(id: string, tx: Executor | undefined): Promise<TransactionRecord> {
+    const [record] = await this.#select('id = ?', [id], tx, this.#urgent);
+    if (record === undefined) throw notFound(id);
+    return record;
   }
 
   /** Rejects with `not_found`. */
@@ -124,12 +141,13 @@ export class TransactionLog {
    * transaction holds an advisory lock instead. On SQLite its write lock keeps other coordinators out.
    */
   async holdDuring(tx: Executor, id: string): Promise<void> {
-    if (!this.#isSqlite) await this.#query(tx, 'SELECT pg_advisory_xact_lock_shared(?)', [lockOf(id)]);
+    if (!this.isSqlite)
+      await this.#query(bookkeeping(tx), 'SELECT pg_advisory_xact_lock_shared(?)', [lockOf(id)]);
   }
 
   /** Whether the database transaction of a local step is still open. */
   async isHeld(id: string): Promise<boolean> {
-    if (this.#isSqlite) return false;
+    if (this.isSqlite) return false;
     const text = 'SELECT 1 WHERE NOT pg_try_advisory_xact_lock(?)';
     return (await this.#query(this.#plain, text, [lockOf(id)])).length > 0;
   }
@@ -154,9 +172,14 @@ export class TransactionLog {
     condition: string,
     values: readonly unknown[],
     tx?: Executor,
+    outside: Executor = this.#plain,
   ): Promise<TransactionRecord[]> {
     const text = `SELECT data FROM ${this.#table} WHERE ${condition}`;
-    const rows = await this.#query<{ data: string }>(tx ?? this.#plain, text, values);
+    const rows = await this.#query<{ data: string }>(
+      tx === undefined ? outside : bookkeeping(tx),
+      text,
+      values,
+    );
     // Another instance's decision may be visible before it is durable.
     if (tx === undefined && rows.length > 0) await this.#database.settled();
     return rows.map(({ data }) => JSON.parse(data));
@@ -170,7 +193,7 @@ export class TransactionLog {
   }
 
   #update(executor: Executor, records: readonly TransactionRecord[]): Promise<Set<string>> {
-    const number = this.#isSqlite ? '?' : '?::bigint';
+    const number = this.isSqlite ? '?' : '?::bigint';
     const row = `(?,${number},?,${number},${number},?)`;
     const text = `WITH new (i, v, s, d, f, j) AS (VALUES ${records.map(() => row).join(',')})
       UPDATE ${this.#table} SET version = v, state = s, due = d, finished = f, data = j
@@ -185,9 +208,8 @@ export class TransactionLog {
   /** Plain SQL, because building a statement of hundreds of values costs more than running it. */
   async #query<Row>(executor: Executor, text: string, values: readonly unknown[]): Promise<Row[]> {
     let count = 0;
-    const numbered = this.#isSqlite ? text : text.replaceAll('?', () => `$${++count}`);
-    const plain = executor === this.#plain ? executor : executor.withoutPlugins();
-    return (await plain.executeQuery<Row>(CompiledQuery.raw(numbered, values as unknown[]))).rows;
+    const numbered = this.isSqlite ? text : text.replaceAll('?', () => `$${++count}`);
+    return (await executor.executeQuery<Row>(CompiledQuery.raw(numbered, values as unknown[]))).rows;
   }
 }
 

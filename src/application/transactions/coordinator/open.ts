@@ -77,7 +77,11 @@ export async function prepareCoordinator<Definitions extends TransactionDefiniti
       throw new HoldfastError('invalid_argument', `Two transactions are named ${name}: rename one.`);
     }
     byName.set(name, definition);
-    for (const { service } of steps) if (service !== undefined) context.calls.prepare(service);
+
+    for (const { service, warnings = [] } of steps) {
+      if (service !== undefined) context.calls.prepare(service);
+      for (const warning of warnings) context.log.warn(warning);
+    }
   }
   if (!((options.retentionMs ?? 1) > 0 && Number.isFinite(options.retentionMs ?? 1))) {
     throw new HoldfastError('invalid_argument', `retentionMs must be above 0, not ${options.retentionMs}.`);

@@ -23,6 +23,10 @@ export class Outcomes {
     this.#read = read;
   }
 
+  isAwaited(id: string): boolean {
+    return this.#listeners.has(id);
+  }
+
   stored(record: TransactionRecord): void {
     for (const listener of this.#listeners.get(record.id) ?? []) listener(record);
   }

@@ -1,11 +1,12 @@
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { isOutcomeUnknown } from '../../../storage/database/index.ts';
-import { pauseMsAfter, settlesWithin } from '../../background/index.ts';
+import { pauseMsAfter, retryAfterMsOf, settlesWithin } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { Phase } from '../core/participation.ts';
 import { lease, type TransactionRecord } from '../core/record.ts';
 import {
   currentStep,
+  handBack,
   hasBegun,
   mayRefuse,
   mayStillCommit,
@@ -29,6 +30,8 @@ export interface RunParts {
   /** Called with every version that the run has stored, and with what the latest attempt threw. */
   stored(record: TransactionRecord, before: TransactionRecord, thrown?: unknown): void;
   isStopped(): boolean;
+  /** Whether the next step of this saga is left to another instance. */
+  handsBack(id: string): boolean;
 }
 
 /** Another coordinator has claimed the transaction. */
@@ -121,9 +124,14 @@ export class Run {
     failed: (error: unknown) => Outcome,
   ): Promise<Outcome | undefined> {
     const { context, log } = this.#parts;
+    // On SQLite a renewal would need the very lock that the transaction is about to get.
+    const hooks = log.isSqlite
+      ? {}
+      : { whileWaiting: (connected: Promise<void>) => this.#renewing(connected) };
+
     let record: TransactionRecord;
     try {
-      record = await context.database.transaction().execute(async (tx) => {
+      record = await context.database.transaction().executeWith(hooks, async (tx) => {
         await log.holdDuring(tx, this.#record.id);
         const outcome = await invoke(tx);
         return log.change(
@@ -146,14 +154,29 @@ export class Run {
   }
 
   #settle(draft: TransactionRecord, outcome: Outcome, nowMs: number): void {
-    const { backoffMs, backoffMsMax } = this.#stepNamed(currentStep(draft)?.name) ?? {};
-    const failure = { earlierCount: draft.failures, error: this.#thrown };
-    const isOwn = (backoffMs ?? backoffMsMax) !== undefined && outcome.type !== 'done';
-    const pauseMs = isOwn
-      ? pauseMsAfter(failure, { backoffMs, backoffMsMax }, this.#parts.context.host)
-      : undefined;
-    settle(draft, outcome, nowMs, pauseMs);
+    settle(draft, outcome, nowMs, outcome.type === 'done' ? undefined : this.#pauseMs(draft));
     skipExcluded(draft, nowMs, { context: this.#parts.context, definition: this.#definition });
+    if (draft.isLeased && this.#parts.handsBack(draft.id)) handBack(draft, nowMs);
+  }
+
+  /** The pause after a failure of the current step, or undefined for the default. */
+  #pauseMs(record: TransactionRecord): number | undefined {
+    const { host } = this.#parts.context;
+    const { backoffMs, backoffMsMax } = this.#stepNamed(currentStep(record)?.name) ?? {};
+    const error = this.#thrown;
+    const failure = { earlierCount: record.failures, error };
+
+    const hasOwnPolicy = backoffMs !== undefined || backoffMsMax !== undefined;
+    if (hasOwnPolicy) return pauseMsAfter(failure, { backoffMs, backoffMsMax }, host);
+
+    const requestedMs = retryAfterMsOf(error, host.clock.wallMs());
+    const isGeneralHint = error instanceof HoldfastError && requestedMs <= limits.generalRetryAfterMs;
+    if (requestedMs === 0 || isGeneralHint) return undefined;
+    return pauseMsAfter(
+      failure,
+      { backoffMs: limits.backoffMsMin, backoffMsMax: limits.backoffMsMax },
+      host,
+    );
   }
 
   #waitEndMs({ name, waitMs }: StepDefinition, given: object): number | null {

@@ -1,6 +1,6 @@
 import { AssertionFailure } from '../../../foundation/std/index.ts';
 import { CallContext, runInContext } from '../../../network/calls/index.ts';
-import { Poller, settlesWithin } from '../../background/index.ts';
+import { drainWithService, Poller, settlesWithin } from '../../background/index.ts';
 import { stateOf, type TransactionRecord } from '../core/record.ts';
 import { currentStep } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
@@ -15,6 +15,8 @@ export interface SchedulerOptions extends Pick<RunParts, 'context' | 'log'> {
   readonly retentionMs: number;
   readonly onStuckCount: ((count: number) => void) | undefined;
   stored(record: TransactionRecord): void;
+  /** Whether a caller in this instance is waiting for the transaction. */
+  isAwaited(id: string): boolean;
 }
 
 const isDue = ({ dueMs }: TransactionRecord, nowMs: number): boolean => dueMs !== null && dueMs <= nowMs;
@@ -37,7 +39,9 @@ export class Scheduler {
   readonly #maintenance: Poller;
   readonly #countFinished: (name: string, outcome: string) => void;
   #stuckCount = 0;
-  #state: 'open' | 'closing' | 'closed' = 'open';
+  readonly #drain: () => Promise<void>;
+  /** While it is draining, the coordinator begins steps only for the callers that are still waiting. */
+  #state: 'open' | 'draining' | 'closed' = 'open';
 
   constructor(options: SchedulerOptions) {
     const { context, log, retentionMs } = options;
@@ -46,7 +50,11 @@ export class Scheduler {
       ...options,
       stored: (record, before, thrown) => this.#stored(record, before, thrown),
       isStopped: () => this.#state === 'closed',
+      handsBack: (id) => this.#state !== 'open' && !options.isAwaited(id),
     };
+    // A run gives its lease up when its step ends.
+    this.#drain = drainWithService(context, { finish: () => this.#finish(), release: async () => {} });
+
     this.#poller = new Poller(context, recoveryEvery(limits.pollMs), () => this.#poll());
     this.#maintenance = new Poller(context, recoveryEvery(limits.maintenanceMs), async () => {
       this.#stuckCount = await log.countStuck();
@@ -108,17 +116,26 @@ export class Scheduler {
    * Takes over a transaction for a waiting caller, which is usually retrying because the owner has failed.
    */
   async hasten(record: TransactionRecord): Promise<void> {
-    if (this.capacity <= 0 || this.#runs.has(record.id)) return;
-    if (isOwnerSilent(record, this.#options.context.host.clock.wallMs()))
-      await this.#claim(record, isOwnerSilent);
+    const hasRoom = this.#state !== 'closed' && this.#runs.size < limits.runsMax;
+    if (!hasRoom || this.#runs.has(record.id)) return;
+
+    // A draining coordinator no longer polls.
+    const mayClaim = this.#state === 'draining' && !record.isLeased ? isDue : isOwnerSilent;
+    if (mayClaim(record, this.#options.context.host.clock.wallMs())) await this.#claim(record, mayClaim);
   }
 
   async close(): Promise<void> {
-    this.#state = 'closing';
+    await this.#drain();
+    await settlesWithin(this.#options.context.host.clock, this.#finish(), limits.closeMs);
+    this.#state = 'closed';
+  }
+
+  async #finish(): Promise<void> {
+    if (this.#state === 'open') this.#state = 'draining';
     this.#poller.close();
     this.#maintenance.close();
-    await settlesWithin(this.#options.context.host.clock, Promise.all(this.#runs.values()), limits.closeMs);
-    this.#state = 'closed';
+
+    while (this.#runs.size > 0) await Promise.all(this.#runs.values());
   }
 
   async #poll(): Promise<void> {

@@ -191,6 +191,18 @@ export function proceed(record: TransactionRecord, nowMs: number): void {
   }
 }
 
+/** Withdraws the attempt that `proceed` has announced, so that any coordinator can make it at once. */
+export function handBack(record: TransactionRecord, nowMs: number): void {
+  const step = must(currentStep(record), 'a step of a leased saga');
+  if (record.decision === 'abort') {
+    step.compensationAttempts = (step.compensationAttempts ?? 1) - 1;
+  } else {
+    step.attempts -= 1;
+    step.state = 'pending';
+  }
+  park(record, nowMs);
+}
+
 /** Whether an earlier attempt may have had an effect that nothing compensates. */
 export const hasEffectForGood = ({ kind, isPivot, isFinal, hasEffect }: StepRecord): boolean =>
   kind === 'step' && (isPivot === true || isFinal === true) && hasEffect === true;

@@ -1,7 +1,12 @@
 import type { Kysely } from 'kysely';
 import { after, type Clock } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import type { AnyTables, Database, Transaction } from '../../../storage/database/index.ts';
+import {
+  type AnyTables,
+  bookkeeping,
+  type Database,
+  type Transaction,
+} from '../../../storage/database/index.ts';
 import { misuse } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { waitEndMs } from '../timing.ts';
@@ -56,8 +61,8 @@ export class Locks implements Guard {
 
   constructor(database: Database<AnyTables>, clock: Clock, table: string) {
     this.#database = database;
-    this.#plain = database.withoutPlugins();
-    this.#reader = (database.replica() as unknown as Kysely<AnyTables>).withoutPlugins();
+    this.#plain = bookkeeping(database);
+    this.#reader = bookkeeping(database.replica());
     this.#clock = clock;
     this.#table = table;
   }
@@ -94,7 +99,7 @@ export class Locks implements Guard {
   }
 
   async check(tx: Transaction<AnyTables>, keys: readonly string[]): Promise<void> {
-    const locks = await this.#find(tx.withoutPlugins(), keys);
+    const locks = await this.#find(bookkeeping(tx), keys);
     if (locks.length > 0) throw new Locked(locks);
   }
 
@@ -106,16 +111,11 @@ export class Locks implements Guard {
     }
     const since = Math.floor(this.#clock.wallMs());
     const rows = [...new Set(keys)].map((key) => ({ key, id, step, since }));
-    await tx.withoutPlugins().insertInto(this.#table).values(rows).execute();
+    await bookkeeping(tx).insertInto(this.#table).values(rows).execute();
   }
 
   async release({ id, step }: Holder, tx: Kysely<AnyTables> = this.#plain): Promise<void> {
-    await tx
-      .withoutPlugins()
-      .deleteFrom(this.#table)
-      .where('id', '=', id)
-      .where('step', '=', step)
-      .execute();
+    await bookkeeping(tx).deleteFrom(this.#table).where('id', '=', id).where('step', '=', step).execute();
   }
 
   /** Lists the holders, oldest first. */

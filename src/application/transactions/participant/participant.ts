@@ -1,6 +1,11 @@
 import type { ExpressionBuilder, Kysely } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { type AnyTables, isOutcomeUnknown, type Transaction } from '../../../storage/database/index.ts';
+import {
+  type AnyTables,
+  bookkeeping,
+  isOutcomeUnknown,
+  type Transaction,
+} from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { type ParticipationState, react } from '../core/participation.ts';
 import type { Failure, Resolution } from '../core/record.ts';
@@ -49,7 +54,7 @@ export class Participant {
 
   constructor(context: ServiceContext, actions: ReadonlyMap<string, Action>, locks: Locks, table: string) {
     this.#context = context;
-    this.#plain = context.database.withoutPlugins();
+    this.#plain = bookkeeping(context.database);
     this.#actions = actions;
     this.#locks = locks;
     this.#table = table;
@@ -219,7 +224,7 @@ export class Participant {
   }
 
   async #find(from: Kysely<AnyTables>, id: string, step: string): Promise<Participation | undefined> {
-    const select = from.withoutPlugins().selectFrom(this.#table).select('data');
+    const select = bookkeeping(from).selectFrom(this.#table).select('data');
     const row = await select.where('id', '=', id).where('step', '=', step).executeTakeFirst();
     return row && JSON.parse(row.data);
   }
@@ -264,8 +269,7 @@ export class Participant {
   async #store(tx: Transaction<AnyTables>, record: Participation): Promise<Participation> {
     const { id, step, state } = record;
     const values = { state, due: this.#dueMs(state === 'prepared'), data: JSON.stringify(record) };
-    await tx
-      .withoutPlugins()
+    await bookkeeping(tx)
       .insertInto(this.#table)
       .values({ id, step, ...values })
       .onConflict((conflict) => conflict.columns(['id', 'step']).doUpdateSet(values))

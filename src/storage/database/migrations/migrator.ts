@@ -1,6 +1,7 @@
 import { Kysely, sql, type Transaction } from 'kysely';
 import { after } from '../../../foundation/host/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import { bookkeeping } from '../bookkeeping.ts';
 import type { ConnectionOptions } from '../connection.ts';
 import { propsOf } from '../dialect.ts';
 import { DatabaseUnavailable, ForeignKeysEnforced } from '../errors.ts';
@@ -136,7 +137,7 @@ export class Migrator {
       else if (step.transaction === false && outlineOf(text).startsWith('vacuum')) remaining.push(text);
       else await execute();
     }
-    await record(tx, system, this.#owner, [step], step.version);
+    await record(bookkeeping(tx), system, this.#owner, [step], step.version);
     return remaining;
   }
 

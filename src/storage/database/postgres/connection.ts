@@ -5,6 +5,7 @@ import { limits } from '../limits.ts';
 import { markOutdated } from './errors.ts';
 import { PreparedStatements } from './prepared.ts';
 import { type QueryOptions, StatementQuery } from './query.ts';
+import { initialSettingsSql, platformSettingsSql } from './settings.ts';
 
 /** A pooled connection. Statements are pipelined: each is sent without waiting for earlier responses. */
 export class PostgresConnection {
@@ -15,9 +16,12 @@ export class PostgresConnection {
   /** Whether a pooler or a proxy is in between, so that the next statement may reach another session. */
   isProxied = true;
   isListening = false;
+  /** The command that precedes the platform's own statements. */
+  platformSettingsSql = '';
   readonly #client: pg.PoolClient & pg.Client;
   readonly #clock: Clock;
   readonly #timeoutMs: number;
+  readonly #onRelease: () => void;
   /** Undefined if statements are sent without a name. */
   #statements: PreparedStatements | undefined;
   /** The queries that have no response yet, oldest first. */
@@ -26,7 +30,8 @@ export class PostgresConnection {
   /** One timer for all statements, which is cheaper than `pg`'s timer for each. */
   #watchdog: Timer | undefined;
 
-  constructor(client: pg.ClientBase, clock: Clock, timeoutMs: number) {
+  constructor(client: pg.ClientBase, clock: Clock, timeoutMs: number, onRelease: () => void) {
+    this.#onRelease = onRelease;
     this.#client = client as pg.PoolClient & pg.Client;
     this.#clock = clock;
     this.#timeoutMs = timeoutMs;
@@ -43,8 +48,13 @@ export class PostgresConnection {
 
   /** Applies the settings of a new connection. */
   async open(settings: string, mayPrepare: boolean): Promise<void> {
-    const sql = `${settings}; SELECT pg_backend_pid() AS pid`;
-    const { pid } = await this.command<{ pid: number }>(sql, limits.connectTimeoutMs);
+    const sql = `${settings}; SELECT pg_backend_pid() AS pid, ${initialSettingsSql} AS initial`;
+    const { pid, initial } = await this.command<{ pid: number; initial: string[] }>(
+      sql,
+      limits.connectTimeoutMs,
+    );
+    this.platformSettingsSql = platformSettingsSql(initial);
+
     // A pooler gives the client a process id other than the server's.
     this.isProxied = pid !== this.#pid;
     if (mayPrepare && !this.isProxied) this.#statements = new PreparedStatements(this.#clock);
@@ -52,9 +62,9 @@ export class PostgresConnection {
 
   /** Runs exactly one statement. */
   query(statement: Statement, options: QueryOptions = {}): Promise<StatementQuery> {
-    const { timeoutMs = this.#timeoutMs, opening, isRetried } = options;
+    const { timeoutMs = this.#timeoutMs, preamble, isRetried } = options;
     return new Promise((resolve, reject) => {
-      const query = new StatementQuery(statement, opening, isRetried ? this.#statements : undefined);
+      const query = new StatementQuery(statement, preamble, isRetried ? this.#statements : undefined);
       this.#send(query, timeoutMs, (error) => {
         if (error === null) {
           query.succeeded();
@@ -77,14 +87,6 @@ export class PostgresConnection {
     });
   }
 
-  /** Sends the statements that `send` issues in one write. */
-  together(send: () => void): void {
-    const { stream } = this.#client.connection;
-    stream.cork();
-    send();
-    stream.uncork();
-  }
-
   /** Passes on the payloads that other sessions send to `channel`, for as long as the connection lasts. */
   async listen(channel: string, receive: (payload: string) => void): Promise<void> {
     await this.command(`LISTEN ${channel}`, limits.connectTimeoutMs);
@@ -98,6 +100,7 @@ export class PostgresConnection {
   release(isBroken = false): void {
     if (isBroken) this.abort();
     this.#client.release(isBroken || this.failure !== undefined);
+    this.#onRelease();
   }
 
   /** Fails all statements in flight without waiting for the server. */

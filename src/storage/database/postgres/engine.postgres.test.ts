@@ -2,7 +2,7 @@ import pg from 'pg';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { describeError } from '../../../foundation/std/index.ts';
 import { Meter } from '../../../foundation/telemetry/index.ts';
-import { sql } from '../index.ts';
+import { isOutcomeUnknown, sql } from '../index.ts';
 import { openEngine } from '../open.ts';
 import { databaseAcceptance, idleAcceptance } from '../testing/acceptance.ts';
 import { add, host, openNotes, removing, textsIn } from '../testing/open.ts';
@@ -54,6 +54,25 @@ describe('a lost connection', () => {
       .toEqual([{ is_called: true }]);
     proxy.cut();
     expect((await read).rows).toEqual([{ run: 2 }]);
+  });
+
+  it.each(['SELECT "Note"()', 'SELECT * FROM outer_view'])('%s is not sent again', async (text) => {
+    const { proxy, db } = await behindProxy();
+    await sql`CREATE SEQUENCE runs`.execute(db);
+    await sql`CREATE FUNCTION "Note"() RETURNS bigint LANGUAGE sql
+      AS $$ SELECT run FROM nextval('runs') run, pg_sleep(CASE run WHEN 1 THEN 4 ELSE 0 END) $$`.execute(
+      db,
+    );
+    await sql`CREATE VIEW inner_view AS SELECT "Note"()`.execute(db);
+    await sql`CREATE VIEW outer_view AS SELECT * FROM inner_view`.execute(db);
+    const runs = async () => (await sql`SELECT last_value FROM runs WHERE is_called`.execute(db)).rows;
+
+    const isUnknown = sql.raw(text).execute(db).catch(isOutcomeUnknown);
+    await expect.poll(runs).toHaveLength(1);
+    proxy.cut();
+
+    expect(await isUnknown).toBe(true);
+    expect(await runs()).toEqual([{ last_value: 1 }]);
   });
 
   it('a connection lost before or during a transaction causes a retry', async () => {
@@ -176,6 +195,24 @@ it.each([
     expect(delays.at(-1)).toBe(intervalMs);
   },
 );
+
+it('transaction_timeout is reported as unavailable, and the connection is replaced', async () => {
+  const db = await openNotes((await removing(newPostgres())).place, { poolSize: 1 });
+  const { rows } = await sql`SELECT 1 FROM pg_settings WHERE name = 'transaction_timeout'`.execute(db);
+  // Servers before version 17 lack the setting, and can only raise its error.
+  const statements =
+    rows.length > 0
+      ? ['SET LOCAL transaction_timeout = 200', 'SELECT pg_sleep(3)']
+      : ["DO $$ BEGIN RAISE SQLSTATE '25P04'; END $$"];
+
+  const slow = db.transaction().execute(async (tx) => {
+    await add(tx, 'a');
+    for (const text of statements) await sql.raw(text).execute(tx);
+  });
+
+  await expect(slow).rejects.toMatchObject({ code: 'unavailable', cause: { code: '25P04' } });
+  expect(await textsIn(db)).toEqual([]);
+});
 
 it('a deadlock is retried', async () => {
   const meter = new Meter();

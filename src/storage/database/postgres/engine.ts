@@ -1,4 +1,5 @@
 import type { Clock } from '../../../foundation/host/index.ts';
+import { ignore } from '../../../foundation/std/index.ts';
 import type { BeginOptions, Engine, Result, ServerState, Session, Statement } from '../engine.ts';
 import { OutcomeUnknown } from '../errors.ts';
 import { limits } from '../limits.ts';
@@ -6,10 +7,10 @@ import { outlineOf } from '../sql-text.ts';
 import type { Warn } from '../warnings.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
-import { failureOf } from './errors.ts';
+import { endsSession, failureOf } from './errors.ts';
 import { type Tenant, wasSchemaIgnored } from './ignored-schema.ts';
-import { ReadGroups } from './read-groups.ts';
 import { Replicas } from './replicas.ts';
+import { usesAny, type WritingRoutine, writingRoutines } from './routines.ts';
 import type { Server } from './server.ts';
 import { PostgresSignals } from './signals.ts';
 import { begin } from './transaction.ts';
@@ -79,33 +80,51 @@ class PostgresEngine implements Engine {
   readonly #cluster: Cluster;
   readonly #clock: Clock;
   readonly #replicas: Replicas;
-  readonly #reads: ReadGroups;
+  #writingRoutines: readonly WritingRoutine[] = [];
 
   constructor(cluster: Cluster, clock: Clock) {
     this.schema = cluster.servers[0]?.settings.schema;
     this.#cluster = cluster;
     this.#clock = clock;
     this.#replicas = new Replicas(cluster, clock);
-    this.#reads = new ReadGroups(clock);
     this.signals = new PostgresSignals(cluster, clock);
   }
 
   async read(statement: Statement, stalenessMsMax?: number): Promise<Result> {
     const replica = stalenessMsMax === undefined ? undefined : await this.#replicas.choose(stalenessMsMax);
-    if (replica === undefined) return await this.#reads.read(this.#cluster.primary('read'), statement);
-    const { server, connection } = replica;
+    const { bookkeeping } = statement;
+    const server = replica?.server ?? this.#cluster.primary('read');
+    const connection = replica?.connection ?? (await server.acquire({ isUrgent: bookkeeping === 'lease' }));
+    const preamble = bookkeeping && { commands: [connection.platformSettingsSql], completed: 0 };
+
     try {
-      const result = await server.query(connection, statement, { isRetried: true });
+      const result = await server.query(connection, statement, { isRetried: true, preamble });
       connection.release();
       return result;
     } catch (error) {
       const failure = failureOf(error);
-      connection.release(failure === 'connection');
+      const isLost = failure === 'connection';
+      connection.release(isLost || endsSession(error));
+
       // On a replica, a conflict is with WAL recovery, which would cancel a retry there as well.
-      const isServerAtFault = failure === 'connection' || failure === 'conflict';
-      if (isServerAtFault) this.#replicas.skip(server, 'failure');
+      if (replica !== undefined && (isLost || failure === 'conflict'))
+        this.#replicas.skip(server, 'failure');
+      if (replica === undefined && isLost && (await this.#mayWrite(statement)))
+        throw new OutcomeUnknown(error);
       throw server.translate(error, { isWrite: false });
     }
+  }
+
+  async schemaChanged(): Promise<void> {
+    this.#writingRoutines = (await this.read(writingRoutines)).rows as WritingRoutine[];
+  }
+
+  async #mayWrite(statement: Statement): Promise<boolean> {
+    if (statement === writingRoutines || statement.bookkeeping !== undefined) return false;
+
+    // Another program may have added a function. While the server is down, the last list has to do.
+    await this.schemaChanged().catch(ignore);
+    return usesAny(statement.sql, this.#writingRoutines);
   }
 
   async run(statement: Statement, kind?: 'migration'): Promise<Result> {
@@ -128,7 +147,7 @@ class PostgresEngine implements Engine {
       return result;
     } catch (error) {
       const failure = failureOf(error);
-      connection.release(failure === 'connection' || failure === 'read-only');
+      connection.release(failure === 'connection' || failure === 'read-only' || endsSession(error));
       throw failure === 'connection'
         ? new OutcomeUnknown(error)
         : server.translate(error, { isWrite: true });

@@ -18,8 +18,11 @@ export function failureOf(error: unknown): Failure {
   // A wrong number of parameters is a protocol violation too, but does not end the session.
   if (code === '08P01' && error.severity === 'ERROR') return 'statement';
   if (/^(08|40003|53300|57P)/.test(code)) return 'connection';
-  return /^(25P03|28|3D|53|55P03|57|58)/.test(code) ? 'refused' : 'statement';
+  return /^(25P0[34]|28|3D|53|55P03|57|58)/.test(code) ? 'refused' : 'statement';
 }
+
+/** Whether the server closes the connection after this error, as it does at `transaction_timeout`. */
+export const endsSession = (error: unknown): boolean => Object(error).severity === 'FATAL';
 
 const outdated = new WeakSet<Error>();
 

@@ -1,6 +1,8 @@
 import pg from 'pg';
 import type { Clock } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
+import { retryDeadlineMs } from '../retry.ts';
+import { Semaphore } from '../semaphore.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 import { parserOf } from './columns.ts';
 import { PostgresConnection } from './connection.ts';
@@ -14,14 +16,26 @@ export interface PoolOptions {
   readonly ignoresSchema?: boolean | undefined;
 }
 
-/** Connections to one server. */
+export interface AcquireOptions {
+  /** Goes ahead of other callers, and gets a connection beyond the pool's size if all are in use. */
+  readonly isUrgent?: boolean | undefined;
+  /** The default is until the request's deadline. */
+  readonly waitMs?: number | undefined;
+}
+
+/** Connections to one server. Callers queue here, because the queue of `pg` has no priorities. */
 export class ConnectionPool {
   readonly #pool: pg.Pool;
   readonly #url: UrlSettings;
+  readonly #clock: Clock;
+  readonly #permits: Semaphore;
   readonly #connections = new Map<pg.ClientBase, PostgresConnection>();
 
   constructor(url: UrlSettings, { clock, statementTimeoutMs, poolSize }: PoolOptions) {
     this.#url = url;
+    this.#clock = clock;
+    this.#permits = new Semaphore(clock, { size: poolSize, reserve: limits.leaseConnectionsMax });
+
     // A transaction may wait at a breakpoint for any time.
     const isDebugged = process.execArgv.some((argument) => argument.startsWith('--inspect'));
     // These are sent with SET, because PgBouncer refuses them as startup parameters.
@@ -33,12 +47,12 @@ export class ConnectionPool {
       connectionString: url.connectionString,
       enableChannelBinding: url.usesChannelBinding,
       pipeline: true,
-      max: poolSize,
+      max: poolSize + limits.leaseConnectionsMax,
       connectionTimeoutMillis: url.connectTimeoutMs || limits.connectTimeoutMs,
       types: { getTypeParser: parserOf },
       onConnect: async (client) => {
         const timeoutMs = statementTimeoutMs + limits.responseGraceMs;
-        const connection = new PostgresConnection(client, clock, timeoutMs);
+        const connection = new PostgresConnection(client, clock, timeoutMs, () => this.#permits.release());
         this.#connections.set(client, connection);
         client.once('end', () => this.#connections.delete(client));
         await connection.open(settings, url.mayPrepare);
@@ -48,12 +62,27 @@ export class ConnectionPool {
     this.#pool.on('error', () => {});
   }
 
-  async acquire(): Promise<PostgresConnection> {
-    const client = await this.#connect();
+  async acquire({ isUrgent, waitMs }: AcquireOptions = {}): Promise<PostgresConnection> {
+    const clock = this.#clock;
+    const endMs = waitMs === undefined ? retryDeadlineMs(clock, limits.retryMsMax) : clock.nowMs() + waitMs;
+    if (!(await this.#permits.acquire(endMs, isUrgent))) {
+      throw new Error('No pooled connection became free. Inside a transaction, query through its tx.');
+    }
+
+    const client = await this.#connect().catch((error: unknown) => {
+      this.#permits.release();
+      throw error;
+    });
     const connection = this.#connections.get(client);
     if (connection !== undefined) return connection;
     client.release(true);
+    this.#permits.release();
     throw new Error('Connection terminated unexpectedly');
+  }
+
+  /** Fails the callers that wait for a connection, so that they can turn to another server. */
+  dismissWaiters(): void {
+    this.#permits.dismissWaiters();
   }
 
   /** Closes all present connections, including those in use. */
@@ -63,6 +92,7 @@ export class ConnectionPool {
 
   /** Resolves when the connections in use have been released. */
   async close(): Promise<void> {
+    this.dismissWaiters();
     if (!this.#pool.ending) await this.#pool.end();
   }
 

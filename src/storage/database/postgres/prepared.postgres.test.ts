@@ -144,7 +144,7 @@ it('a transaction sees the code of an error that its input causes', async () => 
   await expect(search('a b &')).rejects.toBe('42601');
 });
 
-it('the reads behind one that blocks are sent again on their own', async () => {
+it('a read that blocks does not hold up other executions of its statement', async () => {
   const { place, db } = await instances({ poolSize: 4 });
   const locker = await openNotes(place);
   const read = (lock) => sql`SELECT pg_advisory_xact_lock(${lock}::int), ${lock}::int AS lock`.execute(db);
@@ -197,30 +197,6 @@ it('behind PgBouncer no statement is prepared, and no signal is expected', async
   db.signals.listen('topic', () => {});
   await Promise.all(Array.from({ length: 20 }, (_, n) => add(db, `${n}`).then(() => textsIn(db))));
   expect([await preparedIn(db), db.signals.isListening()]).toEqual([[], false]);
-});
-
-it('concurrent executions of a quick read share a connection, and fail one by one', async () => {
-  const { place } = await removing(newPostgres());
-  const db = await openNotes(place, { host: stoppedHost() });
-  const divide = (n) => sql`SELECT pg_backend_pid() AS pid, 60 / ${n}::int AS n`.execute(db);
-  const all = (numbers) => Promise.allSettled(numbers.map(divide));
-  const pids = async () => new Set((await all([1, 2, 3, 4])).map(({ value }) => value.rows[0].pid)).size;
-  await divide(1);
-  expect(await pids()).toBe(1);
-  const results = await all([1, 0, 3, 4]);
-  expect(results.map(({ value, reason }) => value?.rows[0].n ?? reason.code)).toEqual([
-    60,
-    '22012',
-    20,
-    15,
-  ]);
-});
-
-it('a slow read shares no connection', async () => {
-  const db = await openNotes((await removing(newPostgres())).place);
-  const slow = async () => (await rowsOf(db, 'SELECT pg_backend_pid() AS pid, pg_sleep(0.2)'))[0].pid;
-  await slow();
-  expect(new Set(await Promise.all([slow(), slow(), slow()])).size).toBe(3);
 });
 
 it('a signal reaches the other instances, also after their connections were closed', async () => {

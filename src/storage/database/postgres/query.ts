@@ -8,8 +8,8 @@ import type { PreparedStatement } from './prepared-statement.ts';
 const Query = pg.Query as unknown as new (text: string) => { queryMode: string };
 const { prepareValue } = (pg as unknown as { utils: { prepareValue(value: unknown): string } }).utils;
 
-/** The commands that open a transaction, and how far the server has got with them. */
-export interface Opening {
+/** The commands that precede a statement, such as BEGIN, and how far the server has got with them. */
+export interface Preamble {
   readonly commands: readonly string[];
   completed: number;
   /** The value that one of the commands selected. */
@@ -18,17 +18,17 @@ export interface Opening {
 
 export interface QueryOptions {
   readonly timeoutMs?: number | undefined;
-  readonly opening?: Opening | undefined;
+  readonly preamble?: Preamble | undefined;
   /** Whether the caller repeats the statement after a conflict. Only then may it be a prepared one. */
   readonly isRetried?: boolean | undefined;
 }
 
-const noOpening: Opening = { commands: [], completed: 0 };
+const noPreamble: Preamble = { commands: [], completed: 0 };
 
 /**
- * Exactly one statement, sent in one round trip with the commands that open its transaction, if any. No Sync
- * message separates them, so after a failed BEGIN the server skips the statement, which would otherwise
- * commit on its own (PostgreSQL manual, "Message Flow", "Pipelining").
+ * Exactly one statement, sent in one round trip with its preamble, if any. No Sync message separates them, so
+ * after a failed BEGIN the server skips the statement, which would otherwise commit on its own
+ * (PostgreSQL manual, "Message Flow", "Pipelining").
  */
 export class StatementQuery extends Query {
   readonly received: unknown[] = [];
@@ -39,20 +39,20 @@ export class StatementQuery extends Query {
   rowError: unknown;
   readonly #statement: Statement;
   readonly #values: string[];
-  readonly #opening: Opening;
+  readonly #preamble: Preamble;
   readonly #statements: PreparedStatements | undefined;
   /** The prepared statements that this query creates. */
   readonly #parsed: PreparedStatement[] = [];
   #own: PreparedStatement | undefined;
 
   /** Throws if a parameter cannot be converted. */
-  constructor(statement: Statement, opening = noOpening, statements?: PreparedStatements) {
+  constructor(statement: Statement, preamble = noPreamble, statements?: PreparedStatements) {
     super(statement.sql);
     // Without parameters `pg` would use the simple protocol, which accepts several statements.
     this.queryMode = 'extended';
     this.#statement = statement;
     this.#values = statement.parameters.map((value) => prepareValue(value));
-    this.#opening = opening;
+    this.#preamble = preamble;
     this.#statements = statements;
   }
 
@@ -61,17 +61,17 @@ export class StatementQuery extends Query {
     return this.#own !== undefined && !this.#parsed.includes(this.#own);
   }
 
-  get #isOpen(): boolean {
-    return this.#opening.completed === this.#opening.commands.length;
+  get #isPastPreamble(): boolean {
+    return this.#preamble.completed === this.#preamble.commands.length;
   }
 
   prepare(connection: pg.Connection): void {
     for (const name of this.#statements?.expire() ?? []) connection.close({ type: 'S', name }, true);
-    for (const text of this.#opening.commands) {
-      this.#bind(connection, text, []);
+    for (const text of this.#preamble.commands) {
+      this.#bind(connection, text, [], true);
       connection.execute({}, true);
     }
-    this.#own = this.#bind(connection, this.#statement.sql, this.#values);
+    this.#own = this.#bind(connection, this.#statement.sql, this.#values, false);
     // The server refuses a prepared statement whose columns have changed, so they are requested only once.
     const columns = this.#own?.columns;
     if (columns !== undefined && columns.rawRows === this.#statement.rawRows) this.columns = columns;
@@ -101,22 +101,27 @@ export class StatementQuery extends Query {
 
   handleDataRow({ fields }: { readonly fields: readonly string[] }): void {
     try {
-      if (this.#isOpen) this.received.push(this.columns.rowOf(fields));
-      else this.#opening.value = fields[0];
+      if (this.#isPastPreamble) this.received.push(this.columns.rowOf(fields));
+      else this.#preamble.value = fields[0];
     } catch (error) {
       this.rowError ??= error;
     }
   }
 
   handleCommandComplete({ text }: { readonly text: string }): void {
-    if (this.#isOpen) this.tag = text;
-    else this.#opening.completed++;
+    if (this.#isPastPreamble) this.tag = text;
+    else this.#preamble.completed++;
   }
 
   /** Returns the named statement that it has used, if any. */
-  #bind(connection: pg.Connection, text: string, values: string[]): PreparedStatement | undefined {
+  #bind(
+    connection: pg.Connection,
+    text: string,
+    values: string[],
+    isPreamble: boolean,
+  ): PreparedStatement | undefined {
     const known = this.#statements?.get(text);
-    if (known?.accepts(values)) {
+    if (known?.columns !== undefined && (isPreamble || known.accepts(values))) {
       connection.bind({ statement: known.name, values }, true);
       return known;
     }

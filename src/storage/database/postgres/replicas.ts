@@ -96,7 +96,7 @@ export class Replicas {
   async #reach(server: Server, { lsn }: Position, endMs: number): Promise<PostgresConnection | undefined> {
     let connection: PostgresConnection | undefined;
     try {
-      connection = await server.acquire();
+      connection = await server.acquire({ waitMs: limits.connectTimeoutMs });
       for (let pauseMs = 0; connection.replayedLsn < lsn; pauseMs = 2 * pauseMs || 1) {
         const leftMs = endMs - this.#clock.nowMs();
         if (pauseMs > 0 && leftMs <= 0) break;

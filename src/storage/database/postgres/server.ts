@@ -6,7 +6,7 @@ import type { ServerAddress } from '../place.ts';
 import type { PostgresConnection } from './connection.ts';
 import type { Position } from './core/positions.ts';
 import { failureOf, isOutdated } from './errors.ts';
-import { ConnectionPool, type PoolOptions } from './pool.ts';
+import { type AcquireOptions, ConnectionPool, type PoolOptions } from './pool.ts';
 import type { QueryOptions } from './query.ts';
 import { settingsOf, type UrlSettings } from './url.ts';
 
@@ -101,6 +101,7 @@ export class Server {
     } catch (error) {
       this.health = undefined;
       this.error = error;
+      this.#pool.dismissWaiters();
     }
     const mode = this.health?.mode;
     // A session keeps the read-only setting that it started with.
@@ -111,18 +112,19 @@ export class Server {
 
   /** Queries a primary's current position. */
   async position(): Promise<Position> {
-    const [systemId, requestedAtMs] = [this.health?.systemId, this.#clock.nowMs()];
+    const systemId = this.health?.systemId;
+    const requestedAtMs = this.#clock.nowMs();
     const row = await this.#query<HealthRow>(positionSql).catch(throwTransient);
     return { timeline: `${systemId}/${row.timeline_id}`, lsn: BigInt(row.lsn), requestedAtMs };
   }
 
-  acquire(): Promise<PostgresConnection> {
-    return this.#pool.acquire().catch(throwTransient);
+  acquire(options?: AcquireOptions): Promise<PostgresConnection> {
+    return this.#pool.acquire(options).catch(throwTransient);
   }
 
   /** Lends `work` the connection of the health checks, which lasts as long as the server responds. */
   async withControlConnection<T>(work: (connection: PostgresConnection) => Promise<T>): Promise<T> {
-    const connection = await this.#control.acquire();
+    const connection = await this.#control.acquire({ waitMs: limits.connectTimeoutMs });
     try {
       const value = await work(connection);
       connection.release();
@@ -156,11 +158,15 @@ export class Server {
     if (isOutdated(error)) this.#pausePreparing();
     // The next health check must see what a new session sees.
     if (failure === 'read-only') this.#control.reset();
-    return new DatabaseUnavailable(error, { isTransient: failure !== 'refused' });
+    return new DatabaseUnavailable(error, {
+      isTransient: failure !== 'refused',
+      isConflict: failure === 'conflict',
+    });
   }
 
   /** Fails all statements in flight. */
   disconnect(): void {
+    this.#pool.dismissWaiters();
     this.#pool.reset();
   }
 

@@ -1,13 +1,17 @@
-import { after, type Clock } from '../../../foundation/host/index.ts';
+import type { Clock } from '../../../foundation/host/index.ts';
+import { ignore } from '../../../foundation/std/index.ts';
 import type { BeginOptions, Result, Session, Statement } from '../engine.ts';
 import { DatabaseUnavailable, OutcomeUnknown } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { retryDeadlineMs } from '../retry.ts';
+import { operationOf } from '../operation.ts';
 import type { Cluster } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
 import { failureOf } from './errors.ts';
-import type { Opening } from './query.ts';
-import { epochSql, type Server } from './server.ts';
+import { resolveLostCommit } from './lost-commit.ts';
+import { Prologue } from './prologue.ts';
+import type { Preamble } from './query.ts';
+import type { Server } from './server.ts';
+import { handlerSettingsSql } from './settings.ts';
 
 /** The advisory lock of exclusive transactions. It must not change: earlier releases take it too. */
 const exclusiveLock = 4_023_985_117;
@@ -17,7 +21,7 @@ const migrationLock = 4_023_985_118;
 export async function begin(cluster: Cluster, clock: Clock, options: BeginOptions): Promise<Session> {
   const server = cluster.primary(options.accessMode === 'read only' ? 'read' : 'write');
   const epoch = server.health?.epoch;
-  const connection = await server.acquire();
+  const connection = await server.acquire({ isUrgent: options.isUrgent });
   const transaction = new PostgresTransaction({ cluster, clock, server, connection, epoch }, options);
   if (options.kind !== undefined) await transaction.lock(lockSql(options.kind));
   return transaction;
@@ -25,19 +29,19 @@ export async function begin(cluster: Cluster, clock: Clock, options: BeginOption
 
 const id = 'pg_current_xact_id() AS id';
 
-function openingOf({ isolationLevel = 'serializable', accessMode }: BeginOptions): Opening {
-  const start = `BEGIN ISOLATION LEVEL ${isolationLevel}`;
-  const commands = accessMode === 'read only' ? [`${start} READ ONLY`] : [start, `SELECT ${id}`];
-  return { commands, completed: 0 };
+// A snapshot is taken before a statement waits for the exclusive lock. So one transaction waits, and hands
+// the lock to a second as a session lock. Chaining them makes a pooler keep both on one connection.
+const handOverLockSql = `SELECT pg_advisory_lock(${exclusiveLock}); ROLLBACK AND CHAIN`;
+const takeOverLockSql = `SELECT pg_advisory_xact_lock(${exclusiveLock});
+  SELECT pg_advisory_unlock(${exclusiveLock}), ${id}`;
+
+function beginSql({ isolationLevel = 'serializable', accessMode }: BeginOptions): string {
+  return `BEGIN ISOLATION LEVEL ${isolationLevel}${accessMode === 'read only' ? ' READ ONLY' : ''}`;
 }
 
 function lockSql(kind: BeginOptions['kind']): string {
-  if (kind === 'exclusive') {
-    // A snapshot is taken before the statement waits for the lock. So one transaction waits, and hands the
-    // lock to a second as a session lock. It is one message, which a pooler keeps on one connection.
-    return `BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT pg_advisory_lock(${exclusiveLock}); ROLLBACK AND CHAIN;
-      SELECT pg_advisory_xact_lock(${exclusiveLock}); SELECT pg_advisory_unlock(${exclusiveLock}), ${id}`;
-  }
+  if (kind === 'exclusive') return `${beginSql({})}; ${handOverLockSql}; ${takeOverLockSql}`;
+
   const start = `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = ${limits.migrationMsMax};
     SET LOCAL lock_timeout = ${limits.migrationLockMs}; SELECT pg_advisory_xact_lock(${migrationLock})`;
   if (kind === 'migration lock') {
@@ -59,75 +63,67 @@ interface Parts {
 
 class PostgresTransaction implements Session {
   readonly #parts: Parts;
+  readonly #options: BeginOptions;
   readonly #isWrite: boolean;
   readonly #timeoutMs: number | undefined;
-  readonly #isRetried: boolean | undefined;
-  /** Until the first statement is sent, the transaction has not begun on the server. */
-  #opening: Opening | undefined;
-  #firstStatement: Promise<unknown> | undefined;
-  #beginFailure: Error | undefined;
-  /** A read-only transaction has no id. */
+  /** A migration reads committed data, and so has no snapshot to protect. */
+  readonly #prologue: Prologue | undefined;
+  /** BEGIN travels with the first statement. */
+  #hasBegun = false;
+  #inFlight: Promise<unknown> | undefined;
+  /** Set if a command of the platform has failed. A later statement could run outside the transaction. */
+  #fatalError: unknown;
+  /** The id by which a lost commit is resolved. A read-only transaction has none. */
   #id: string | undefined;
+  #hasPlatformSettings = false;
+  #hasHandlerStatements = false;
   #isBroken = false;
 
   constructor(parts: Parts, options: BeginOptions) {
+    const isMigration = options.kind?.startsWith('migration') === true;
     this.#parts = parts;
+    this.#options = options;
     this.#isWrite = options.accessMode !== 'read only';
-    this.#timeoutMs = options.kind?.startsWith('migration') ? limits.migrationMsMax : undefined;
-    this.#isRetried = options.isRetried;
-    if (options.kind === undefined) this.#opening = openingOf(options);
+    this.#timeoutMs = isMigration ? limits.migrationMsMax : undefined;
+    this.#prologue = isMigration ? undefined : new Prologue(options.kind === 'exclusive');
   }
 
   async lock(sql: string): Promise<void> {
-    const locked = this.#parts.connection.command<{ id: string }>(sql, this.#timeoutMs);
-    this.#id = (await locked.catch((error: unknown) => this.#abandon(beginError(error)))).id;
+    this.#hasBegun = true;
+    await this.#selectId(sql).catch((error: unknown) => this.#abandon(beginError(error)));
   }
 
-  async query(statement: Statement): Promise<Result> {
-    const { server, connection } = this.#parts;
-    try {
-      if (this.#opening !== undefined) return await this.#open(this.#opening, statement);
-      await this.#firstStatement;
-      // Without a transaction, the statement would commit on its own.
-      if (this.#beginFailure !== undefined) throw this.#beginFailure;
-      return await server.query(connection, statement, {
-        timeoutMs: this.#timeoutMs,
-        isRetried: this.#isRetried,
-      });
-    } catch (error) {
-      const failure = failureOf(error);
-      this.#isBroken ||= failure === 'connection' || failure === 'read-only';
-      throw server.translate(error, { isWrite: this.#isWrite });
-    }
+  query(statement: Statement): Promise<Result> {
+    const result = this.#inFlight?.then(() => this.#query(statement)) ?? this.#query(statement);
+    this.#inFlight = result.catch(ignore);
+    return result;
   }
 
   async commit(): Promise<void> {
-    const { server, connection } = this.#parts;
-    if (this.#opening !== undefined) return connection.release();
-    await this.#firstStatement;
-    const broken = this.#beginFailure ?? connection.failure;
+    const { connection } = this.#parts;
+    await this.#inFlight;
+    if (!this.#hasBegun) return connection.release();
+
+    const broken = this.#fatalError ?? connection.failure;
     if (broken !== undefined) this.#abandon(broken);
+    if (this.#isWrite && this.#id === undefined) {
+      await this.#selectId(`SELECT ${id}`).catch((error: unknown) => this.#abandon(error));
+    }
+
     try {
-      await connection.command('COMMIT', this.#timeoutMs);
+      // Deferred triggers run at the commit, and must see the handler's settings.
+      const needsSettings = this.#hasPlatformSettings && this.#hasHandlerStatements;
+      if (needsSettings) await this.#send({ sql: 'COMMIT', parameters: [] });
+      else await connection.command('COMMIT', this.#timeoutMs);
       connection.release();
     } catch (error) {
-      const failure = failureOf(error);
-      const wasRolledBack = failure === 'conflict' || failure === 'statement';
-      connection.release(!wasRolledBack);
-      // An internal error, unlike a violated constraint, may come after the commit record.
-      const isInternal = String((error as { code?: unknown }).code).startsWith('XX');
-      if (wasRolledBack && !isInternal) throw server.translate(error, { isWrite: true });
-      if (this.#id === undefined) return;
-      const outcome = await this.#resolve(this.#id);
-      if (outcome === 'aborted')
-        throw new DatabaseUnavailable(error, { isTransient: failure !== 'refused' });
-      if (outcome === 'unknown') throw new OutcomeUnknown(error);
+      await this.#commitFailed(error);
     }
   }
 
   async rollback(): Promise<void> {
     const { connection } = this.#parts;
-    if (!this.#isBroken && this.#opening === undefined) {
+    if (!this.#isBroken && this.#hasBegun) {
       await connection.command('ROLLBACK').catch(() => {
         this.#isBroken = true;
       });
@@ -135,61 +131,102 @@ class PostgresTransaction implements Session {
     connection.release(this.#isBroken);
   }
 
-  #open(opening: Opening, statement: Statement): Promise<Result> {
+  async #query(statement: Statement): Promise<Result> {
+    const prologue = this.#prologue;
+    try {
+      if (this.#fatalError !== undefined) throw this.#fatalError;
+
+      const result = prologue?.mustGoFirst(statement)
+        ? await this.#startOverWith(statement, prologue)
+        : await this.#send(statement);
+      prologue?.record(statement, result);
+      return result;
+    } catch (error) {
+      const failure = failureOf(error);
+      this.#isBroken ||= failure === 'connection' || failure === 'read-only';
+      throw this.#parts.server.translate(error, { isWrite: this.#isWrite });
+    }
+  }
+
+  async #send(statement: Statement): Promise<Result> {
     const { server, connection } = this.#parts;
-    this.#opening = undefined;
-    const result = server
-      .query(connection, statement, { opening, isRetried: this.#isRetried })
-      .catch((error: Error) => {
-        if (opening.completed === opening.commands.length) throw error;
-        this.#beginFailure = beginError(error) as Error;
-        throw this.#beginFailure;
-      })
-      .finally(() => {
-        this.#id = opening.value;
-      });
-    this.#firstStatement = result.catch(() => {});
-    return result;
+    const preamble: Preamble = { commands: this.#commandsBefore(statement), completed: 0 };
+    this.#hasBegun = true;
+    this.#hasPlatformSettings = statement.bookkeeping !== undefined;
+    this.#hasHandlerStatements ||= statement.bookkeeping === undefined;
+
+    try {
+      const options = { preamble, timeoutMs: this.#timeoutMs, isRetried: this.#options.isRetried };
+      return await server.query(connection, statement, options);
+    } catch (error) {
+      if (preamble.completed < preamble.commands.length) this.#fatalError = beginError(error);
+      throw error;
+    } finally {
+      this.#id ??= preamble.value;
+    }
+  }
+
+  #commandsBefore({ sql, bookkeeping }: Statement): string[] {
+    const { name, kind } = operationOf(sql);
+    const commands = this.#hasBegun ? [] : [beginSql(this.#options)];
+
+    // Selecting the id takes the snapshot, so it waits for a statement that does that anyway.
+    if (this.#isWrite && this.#id === undefined && kind !== 'other') commands.push(`SELECT ${id}`);
+
+    const isPlatform = bookkeeping !== undefined;
+    if (isPlatform && !this.#hasPlatformSettings) commands.push(this.#parts.connection.platformSettingsSql);
+    // A rollback to the handler's savepoint brings its settings back by itself.
+    if (!isPlatform && this.#hasPlatformSettings && name !== 'ROLLBACK') commands.push(handlerSettingsSql);
+    return commands;
+  }
+
+  async #startOverWith(statement: Statement, prologue: Prologue): Promise<Result> {
+    const isExclusive = this.#options.kind === 'exclusive';
+    const send = (repeated: Statement): Promise<Result> => this.#send(repeated);
+    this.#id = undefined;
+    this.#hasPlatformSettings = false;
+
+    try {
+      await this.#parts.connection.command(isExclusive ? handOverLockSql : 'ROLLBACK AND CHAIN');
+      await prologue.repeatHandler(send);
+      const result = await send(statement);
+
+      if (isExclusive) await this.#selectId(takeOverLockSql);
+      await prologue.repeatPlatform(send);
+      return result;
+    } catch (error) {
+      // Only closing the connection is certain to release a session lock.
+      this.#isBroken ||= isExclusive;
+      throw error;
+    }
+  }
+
+  async #selectId(sql: string): Promise<void> {
+    const row = await this.#parts.connection.command<{ id: string }>(sql, this.#timeoutMs);
+    this.#id = row.id;
+  }
+
+  /** Resolves if the transaction has committed nevertheless. */
+  async #commitFailed(error: unknown): Promise<void> {
+    const { server, connection } = this.#parts;
+    const failure = failureOf(error);
+    const wasRolledBack = failure === 'conflict' || failure === 'statement';
+    connection.release(!wasRolledBack || this.#fatalError !== undefined);
+
+    // An internal error, unlike a violated constraint, may come after the commit record.
+    const isInternal = String((error as { code?: unknown }).code).startsWith('XX');
+    if (wasRolledBack && !isInternal) throw server.translate(error, { isWrite: true });
+    if (this.#id === undefined) return;
+
+    const outcome = await resolveLostCommit({ ...this.#parts, id: this.#id });
+    if (outcome === 'aborted') throw new DatabaseUnavailable(error, { isTransient: failure !== 'refused' });
+    if (outcome === 'unknown') throw new OutcomeUnknown(error);
   }
 
   /** Closing the connection rolls the transaction back. */
   #abandon(error: unknown): never {
     this.#parts.connection.release(true);
     throw this.#parts.server.translate(error, { isWrite: this.#isWrite });
-  }
-
-  /** Queries the transaction's outcome after the response to its COMMIT was lost. */
-  async #resolve(id: string): Promise<'committed' | 'aborted' | 'unknown'> {
-    const { clock } = this.#parts;
-    const endMs = retryDeadlineMs(clock);
-    for (;;) {
-      const status = await this.#queryStatus(id).catch(() => 'in progress' as const);
-      if (status !== 'in progress') return status;
-      if (clock.nowMs() + limits.backoffMsMax >= endMs) return 'unknown';
-      await after(clock, limits.backoffMsMax);
-    }
-  }
-
-  async #queryStatus(id: string): Promise<'committed' | 'aborted' | 'in progress' | 'unknown'> {
-    const { cluster, epoch } = this.#parts;
-    const connection = await cluster.primary('write').acquire();
-    // In another epoch the id may belong to another transaction. The WAL message makes this statement wait
-    // for synchronous replicas, as the interrupted COMMIT would have.
-    const sql = `SELECT CASE WHEN ${epochSql} = $1 THEN pg_xact_status($2) END AS status,
-      pg_logical_emit_message(true, 'holdfast', '')`;
-    try {
-      const { received } = await connection.query(
-        { sql, parameters: [epoch, id] },
-        { timeoutMs: limits.connectTimeoutMs },
-      );
-      connection.release();
-      return (
-        (received[0] as { status: 'committed' | 'aborted' | 'in progress' | null }).status ?? 'unknown'
-      );
-    } catch (error) {
-      connection.release(true);
-      throw error;
-    }
   }
 }
 

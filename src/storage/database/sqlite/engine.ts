@@ -8,13 +8,13 @@ import { DatabaseUnavailable, ForeignKeysEnforced, OutcomeUnknown } from '../err
 import { limits } from '../limits.ts';
 import { operationOf } from '../operation.ts';
 import { inMemory } from '../place.ts';
+import { Semaphore } from '../semaphore.ts';
 import { outlineOf } from '../sql-text.ts';
 import type { Warn } from '../warnings.ts';
 import { ColumnChecks } from './column-checks.ts';
 import { SqliteConnection } from './connection.ts';
 import { Rebuild } from './rebuild.ts';
 import { WriteAheadLog } from './write-ahead-log.ts';
-import { WriteLock } from './write-lock.ts';
 
 /** Opens a file that all instances on this machine may share. */
 export async function openSqlite(file: string, clock: Clock, warn: Warn): Promise<Engine> {
@@ -49,7 +49,8 @@ class SqliteEngine implements Engine {
   readonly #file: string;
   readonly #name: string;
   readonly #clock: Clock;
-  readonly #lock: WriteLock;
+  /** Gives the writing connection to one transaction of this process at a time. */
+  readonly #lock: Semaphore;
   readonly #writer: SqliteConnection;
   /** Reads need not wait for an open transaction. A database in memory cannot have a second connection. */
   #reader: SqliteConnection | undefined;
@@ -61,7 +62,7 @@ class SqliteEngine implements Engine {
     this.#file = file;
     this.#name = basename(file);
     this.#clock = clock;
-    this.#lock = new WriteLock(clock);
+    this.#lock = new Semaphore(clock, { size: 1, reserve: 0 });
     this.#writer = new SqliteConnection(file);
   }
 
@@ -83,18 +84,18 @@ class SqliteEngine implements Engine {
   }
 
   async run(statement: Statement): Promise<Result> {
-    await this.#lock.acquire(this.#clock.nowMs() + limits.busyMs);
+    await this.#takeLock(this.#clock.nowMs() + limits.busyMs);
     const result = await this.#whenFree(() => this.#write(statement)).finally(() => this.#lock.release());
     await this.#flushCommit();
     return result;
   }
 
-  async begin({ kind, accessMode }: BeginOptions): Promise<Session> {
+  async begin({ kind, accessMode, isUrgent }: BeginOptions): Promise<Session> {
     const writer = this.#writer;
     const isMigration = kind === 'migration' || kind === 'rebuild';
     const endMs = this.#clock.nowMs() + (isMigration ? limits.migrationMsMax : limits.busyMs);
     const isReadOnly = accessMode === 'read only';
-    await this.#lock.acquire(endMs);
+    await this.#takeLock(endMs, isUrgent);
     try {
       if (kind === 'rebuild') writer.native.exec('PRAGMA foreign_keys = OFF');
       await this.#whenFree(() => (isReadOnly ? writer.exec('BEGIN') : this.#beginWrite()), endMs);
@@ -125,6 +126,13 @@ class SqliteEngine implements Engine {
     await this.#log?.close();
     this.#reader?.close();
     this.#writer.close();
+  }
+
+  async #takeLock(endMs: number, isUrgent?: boolean): Promise<void> {
+    if (await this.#lock.acquire(endMs, isUrgent)) return;
+
+    const why = 'Another transaction holds the write lock. Inside a transaction, write through its tx.';
+    throw new DatabaseUnavailable(new Error(why), { isTransient: false });
   }
 
   /** Only under the file's lock is it certain that the column checks match the schema. */

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import pg from 'pg';
 import type { TestPlace } from '../place.ts';
 
-/** The server that tests share. A password, if it needs one, comes from PGPASSWORD. */
-export const serverUrl = 'postgres://postgres@127.0.0.1:5432';
+/** The server that tests share. Its port may come from PGPORT, and a password from PGPASSWORD. */
+export const serverUrl: string = `postgres://postgres@127.0.0.1:${process.env.PGPORT ?? 5432}`;
 
 /** Creates an empty database on the local server. */
 export async function newPostgres(): Promise<TestPlace & { readonly place: { readonly url: string } }> {

@@ -1,0 +1,83 @@
+/** How a request with an idempotency key is identified, and how its response is stored. */
+import { hash } from 'node:crypto';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { EndpointResponse } from '../../service/index.ts';
+import { limits } from '../limits.ts';
+
+/** One request to an operation that has an idempotency key. */
+export interface KeyedRequest {
+  readonly operation: string;
+  readonly user: string | undefined;
+  /** Undefined if the service has no `idempotencyScope`, and null if this request is outside any scope. */
+  readonly scope: string | null | undefined;
+  readonly key: unknown;
+  /** The input and the declared headers, as they were sent. */
+  readonly input: unknown;
+  /** The declared cookies. Undefined if the operation declares none. */
+  readonly cookies: unknown;
+  /** Whether a request with the same key must also have the same `input`. */
+  readonly comparesInput: boolean;
+}
+
+export interface KeyEntry extends KeyedRequest {
+  readonly id: string;
+  readonly fingerprint: string;
+  /** The key for the calls that the handler makes. */
+  readonly idempotencyKey: string;
+}
+
+export interface KeyRow {
+  readonly fingerprint: string;
+  readonly response: string;
+}
+
+/** The cookies are not in the row's fingerprint, which earlier releases must still be able to match. */
+type StoredResponse = EndpointResponse & { readonly cookiesFingerprint?: string | undefined };
+
+export function entryOf(service: string, request: KeyedRequest): KeyEntry {
+  const { operation, user, scope, key, input } = request;
+  const isKey = (typeof key === 'string' && key !== '') || Number.isFinite(key);
+  if (!isKey || String(key).length > limits.idempotencyKeyLengthMax) {
+    const text = `The idempotency key must have 1 to ${limits.idempotencyKeyLengthMax} characters.`;
+    throw new HoldfastError('invalid_argument', text);
+  }
+
+  const parts = [operation, user, String(key)];
+  if (scope !== undefined) parts.push(fingerprintOf(scope));
+  const id = JSON.stringify(parts);
+
+  const idempotencyKey = hash('sha256', service + id, 'base64url');
+  return { ...request, id, fingerprint: fingerprintOf(input), idempotencyKey };
+}
+
+export function encodeResponse({ user, cookies }: KeyEntry, response: EndpointResponse): string {
+  // A cookie may hold a session, which must not be replayed to another client that knows the key.
+  const { 'set-cookie': _cookies, ...headers } = response.headers ?? {};
+  const kept = user === undefined && response.headers ? { ...response, headers } : response;
+
+  const cookiesFingerprint = cookies === undefined ? undefined : fingerprintOf(cookies);
+  return JSON.stringify({ ...kept, cookiesFingerprint } satisfies StoredResponse);
+}
+
+/** Returns the stored response, or what distinguishes the request that it belongs to. */
+export function matchRow(
+  entry: KeyEntry,
+  row: KeyRow,
+): EndpointResponse | 'another input' | 'other cookies' {
+  if (entry.comparesInput && row.fingerprint !== entry.fingerprint) return 'another input';
+
+  const { cookiesFingerprint, ...response } = JSON.parse(row.response) as StoredResponse;
+  const comparesCookies = cookiesFingerprint !== undefined && entry.cookies !== undefined;
+  return comparesCookies && cookiesFingerprint !== fingerprintOf(entry.cookies)
+    ? 'other cookies'
+    : response;
+}
+
+/** The order of fields makes no difference. */
+function fingerprintOf(input: unknown): string {
+  const text = JSON.stringify(input ?? null, (_name, value: unknown) => {
+    if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
+    return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
+  });
+  return hash('sha256', text, 'base64url');
+}

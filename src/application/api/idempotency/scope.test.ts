@@ -1,0 +1,112 @@
+import { hash } from 'node:crypto';
+import { expect, it } from 'vitest';
+import { z } from 'zod';
+import { defineApi, implement } from '../index.ts';
+import { startServices } from '../testing/index.ts';
+
+const keyed = { input: z.object({ id: z.int() }), output: z.string(), idempotencyKey: ({ id }) => id };
+const Shop = defineApi('shop', {
+  order: keyed,
+  cart: { ...keyed, cookies: z.object({ cart: z.string().optional() }) },
+  twice: { output: z.string(), idempotencyKey: 'header' },
+  hook: {
+    ...keyed,
+    http: 'POST /hook',
+    headers: z.object({ signature: z.string() }),
+    idempotencyMatch: 'key',
+  },
+});
+
+const shopWith = (options) =>
+  implement(Shop, {
+    middleware: [({ request }, next) => next({ tenant: request.headers['x-tenant'] })],
+    ...options,
+    handlers: {
+      order: (_, { idempotencyKey }) => idempotencyKey,
+      cart: (_, { request }) => `receipt of ${request.cookies.cart}`,
+      twice: (_, { once }) =>
+        once('a', String)
+          .then(() => once('a', String))
+          .catch(String),
+      hook: (_, { request }) => request.headers.signature,
+    },
+  });
+
+const byTenant = { idempotencyScope: ({ tenant }) => tenant };
+const as = (tenant) => ({ headers: { 'x-tenant': tenant } });
+const sha256 = (text) => hash('sha256', text, 'base64url');
+
+/** Stores a key as 0.2.0 and 0.3.0 did. */
+const storeOldKey = (app, operation, input) =>
+  app
+    .database('shop')
+    .insertInto('holdfast_idempotency')
+    .values({
+      service: 'shop',
+      id: `["${operation}",null,"${input.id}"]`,
+      fingerprint: sha256(JSON.stringify(input)),
+      created: Date.now(),
+      response: '{"status":200,"body":"stored"}',
+    })
+    .execute();
+
+it('refuses a key that was used with other declared cookies', async () => {
+  await using app = await startServices([shopWith()]);
+  const order = (cookies) => app.client(Shop).cart({ id: 1 }, { cookies });
+
+  expect(await order({ cart: 'ada' })).toBe('receipt of ada');
+  expect(await order({ cart: 'ada', undeclared: '1' })).toBe('receipt of ada');
+  await expect(order({ cart: 'bob' })).rejects.toThrow('was used with other cookies');
+  await expect(order({})).rejects.toMatchObject({ code: 'already_exists' });
+});
+
+it('keeps the keys of tenants apart, also those for providers', async () => {
+  await using app = await startServices([shopWith(byTenant)], { env: { LOG_LEVEL: 'silent' } });
+  const { order } = app.client(Shop);
+
+  const first = await order({ id: 1 }, as('acme'));
+  expect(await order({ id: 1 }, as('globex'))).not.toBe(first);
+  expect(await order({ id: 1 }, as('acme'))).toBe(first);
+  await expect(order({ id: 1 })).rejects.toMatchObject({ code: 'internal' });
+});
+
+it('derives the same key for providers as earlier releases', async () => {
+  await using app = await startServices([shopWith()]);
+  expect(await app.client(Shop).order({ id: 1 })).toBe(sha256('shop["order",null,"1"]'));
+});
+
+it.each([{}, byTenant])('replays the keys of earlier releases with %o', async (options) => {
+  await using app = await startServices([shopWith(options)]);
+  await storeOldKey(app, 'cart', { id: 1 });
+  expect(await app.client(Shop).cart({ id: 1 }, { ...as('acme'), cookies: { cart: 'ada' } })).toBe(
+    'stored',
+  );
+});
+
+it('lets a tenant use a key that was stored with another input before there were scopes', async () => {
+  await using app = await startServices([shopWith(byTenant)]);
+  await storeOldKey(app, 'order', { id: 1, other: true });
+  expect(await app.client(Shop).order({ id: 1 }, as('acme'))).not.toBe('stored');
+});
+
+it('takes a webhook once although its signature and its body change', async () => {
+  await using app = await startServices([shopWith()]);
+
+  for (const signature of ['first', 'second']) {
+    const body = JSON.stringify({ id: 1, delivery: signature });
+    const response = await fetch(`${app.address('shop')}/hook`, {
+      method: 'POST',
+      headers: { signature },
+      body,
+    });
+    expect(await response.json()).toBe('first');
+  }
+});
+
+it('names the mistakes in using these options', async () => {
+  expect(() => defineApi('a', { b: { idempotencyMatch: 'key' } })).toThrow('needs an idempotencyKey');
+  expect(() => shopWith({ idempotencyScope: 'tenant' })).toThrow('must be a function');
+
+  await using app = await startServices([shopWith()]);
+  expect(await app.client(Shop).twice()).toContain("once('a') was called twice");
+});

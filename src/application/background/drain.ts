@@ -1,0 +1,28 @@
+import type { ServiceContext } from '../service/index.ts';
+import { settlesWithin } from './settles.ts';
+
+/** How long a stopping instance lets its background work finish. */
+const finishMs = 5_000;
+
+/** Background work that holds leases. */
+export interface Drainable {
+  /** Takes no further work, and resolves when the work in flight has ended. The leases stay renewed. */
+  finish(): Promise<unknown>;
+  /** Gives the leases up. */
+  release(hasFinished: boolean): Promise<void>;
+}
+
+/** Drains the work when the service does. Returns a function that drains it too, or waits for that drain. */
+export function drainWithService(context: ServiceContext, work: Drainable): () => Promise<void> {
+  let drained: Promise<void> | undefined;
+
+  const drain = (): Promise<void> => {
+    drained ??= settlesWithin(context.host.clock, work.finish(), finishMs).then((hasFinished) =>
+      work.release(hasFinished),
+    );
+    return drained;
+  };
+
+  context.onDrain(drain);
+  return drain;
+}

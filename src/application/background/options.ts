@@ -1,0 +1,43 @@
+import { HoldfastError } from '../../foundation/std/index.ts';
+
+/** Throws the error for a mistake in the definition of a job, a consumer or a step. */
+export function refuseDefinition(text: string): never {
+  throw new HoldfastError('invalid_argument', text);
+}
+
+/** Returns a sentence for each option of `subject` that is not among `known`. */
+export function unknownOptions(subject: string, given: object, known: readonly string[]): string[] {
+  return Object.keys(given)
+    .filter((option) => !known.includes(option))
+    .map((option) => `${subject} has no option ${option}. It takes ${known.join(', ')}.`);
+}
+
+/** Refuses a value that is not a whole number within the bounds. */
+export function checkWholeNumber(what: string, value: number, max: number, min = 1): number {
+  if (Number.isInteger(value) && value >= min && value <= max) return value;
+  return refuseDefinition(`${what} must be a whole number from ${min} to ${max}, not ${value}.`);
+}
+
+interface HandlerOptions {
+  readonly handle?: unknown;
+  readonly effect?: unknown;
+  readonly shareTransaction?: boolean | undefined;
+}
+
+/** Checks what jobs and consumers have in common. */
+export function checkHandler(subject: string, { handle, effect, shareTransaction }: HandlerOptions): void {
+  const hasOneFunction = typeof (handle ?? effect) === 'function' && !(handle && effect);
+  if (!hasOneFunction) refuseDefinition(`${subject} needs either handle or effect.`);
+
+  if (shareTransaction !== undefined && (typeof shareTransaction !== 'boolean' || !handle)) {
+    refuseDefinition(`${subject} can have shareTransaction only beside handle, as true or false.`);
+  }
+}
+
+/**
+ * Whether several calls of a `handle` may run in one transaction. On PostgreSQL a setting, a role or a lock
+ * would pass from one call to the next, so the handler has to ask for it. SQLite has none of those.
+ */
+export function sharesTransaction({ shareTransaction }: HandlerOptions, isSqlite: boolean): boolean {
+  return shareTransaction ?? isSqlite;
+}

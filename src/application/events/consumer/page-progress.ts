@@ -1,0 +1,74 @@
+import type { Kysely } from 'kysely';
+import type { Tables } from '../schema.ts';
+import type { Page, StoredEvent } from '../wire.ts';
+import type { Cursor, CursorRow, PartitionStore } from './store.ts';
+
+/** Moves a partition's cursor through one page of events, a transaction at a time. */
+export class PageProgress {
+  /** The cursor as it was last committed. */
+  row: CursorRow;
+  readonly #store: PartitionStore;
+  readonly #lastPosition: number;
+  readonly #history: Pick<CursorRow, 'stream' | 'mark' | 'lost'>;
+  /** The cursor as it was last written, by a transaction that may still roll back. */
+  #written: CursorRow;
+  #remaining: readonly StoredEvent[];
+  /** The keys that have a parked event. Their later events are parked behind it. */
+  #blockedKeys = new Set<string>();
+
+  static async start(store: PartitionStore, { row, hasParked }: Cursor, page: Page): Promise<PageProgress> {
+    const progress = new PageProgress(store, row, page);
+    if (hasParked) progress.#blockedKeys = await store.blockedKeys(row, page.events);
+    if (progress.#history.lost > 0) progress.#remaining = await store.withoutReceived(row, page.events);
+    return progress;
+  }
+
+  private constructor(store: PartitionStore, row: CursorRow, page: Page) {
+    this.row = row;
+    this.#written = row;
+    this.#store = store;
+    this.#lastPosition = page.next;
+    this.#remaining = page.events;
+    this.#history = {
+      stream: page.stream,
+      mark: page.mark ?? (page.stream === row.stream ? row.mark : ''),
+      lost: row.lost + (page.lost ?? 0),
+    };
+  }
+
+  get isFinished(): boolean {
+    return this.#remaining.length === 0;
+  }
+
+  get hasBlockedKeys(): boolean {
+    return this.#blockedKeys.size > 0;
+  }
+
+  deliverable(): StoredEvent[] {
+    return this.#remaining.filter(({ key }) => !this.#blockedKeys.has(key));
+  }
+
+  block(key: string): void {
+    this.#blockedKeys.add(key);
+  }
+
+  /** Moves the cursor to just before `next`, or to the end of the page. */
+  saveBefore(tx: Kysely<Tables>, next: StoredEvent | undefined): Promise<void> {
+    return this.saveThrough(tx, next === undefined ? this.#lastPosition : next.position - 1);
+  }
+
+  async saveThrough(tx: Kysely<Tables>, position: number): Promise<void> {
+    const passed = this.#remaining.filter((event) => event.position <= position);
+    const blocked = passed.filter(({ key }) => this.#blockedKeys.has(key));
+
+    this.#written = await this.#store.save(tx, this.row, { ...this.#history, position });
+    await this.#store.addReceipt(tx, passed);
+    await this.#store.park(tx, blocked);
+  }
+
+  /** Call this when the transaction of the last save has committed. */
+  committed(): void {
+    this.row = this.#written;
+    this.#remaining = this.#remaining.filter((event) => event.position > this.row.position);
+  }
+}

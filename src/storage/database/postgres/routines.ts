@@ -1,0 +1,34 @@
+import type { Statement } from '../engine.ts';
+import { outlineOf } from '../sql-text.ts';
+
+/** Only a volatile function may write. Of PostgreSQL's own, few have an effect that must not be repeated. */
+export const writingRoutines: Statement = {
+  sql: `WITH RECURSIVE writers (catalog, id, name) AS (
+      SELECT 'pg_proc'::regclass, oid, proname FROM pg_proc
+        WHERE provolatile = 'v' AND prorettype <> 'trigger'::regtype
+          AND (pronamespace <> 'pg_catalog'::regnamespace OR proname ~ '^(pg_notify|setval|lo_)')
+      UNION SELECT 'pg_class'::regclass, viewer.oid, viewer.relname FROM writers
+        JOIN pg_depend ON refclassid = catalog AND refobjid = id AND classid = 'pg_rewrite'::regclass
+        JOIN pg_rewrite ON pg_rewrite.oid = objid
+        JOIN pg_class viewer ON viewer.oid = ev_class AND relkind = 'v')
+    SELECT DISTINCT name, catalog = 'pg_proc'::regclass AS "isFunction" FROM writers`,
+  parameters: [],
+};
+
+/** A function that may write, or a view that uses one. */
+export interface WritingRoutine {
+  readonly name: string;
+  readonly isFunction: boolean;
+}
+
+/** Whether a query uses one of the routines, and so may have an effect. */
+export function usesAny(sql: string, routines: readonly WritingRoutine[]): boolean {
+  const outline = outlineOf(sql).replaceAll(/[$\P{ASCII}]/gu, '_');
+  const words = new Set(outline.match(/\w+/g));
+  const calls = new Set(outline.match(/\b\w+(?= ?\()/g));
+
+  return routines.some(({ name, isFunction }) => {
+    const word = name.toLowerCase().replaceAll(/\W/g, '_');
+    return (isFunction ? calls : words).has(word);
+  });
+}

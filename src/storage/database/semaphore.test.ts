@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { Semaphore } from './semaphore.ts';
+import { host } from './testing/open.ts';
+
+const { clock } = host;
+const inAMinute = () => clock.nowMs() + 60_000;
+
+it('serves urgent callers first, and the others in the order of arrival', async () => {
+  const semaphore = new Semaphore(clock, { size: 1, reserve: 0 });
+  const order = [];
+  const use = async (name) => {
+    await semaphore.acquire(inAMinute(), name === 'urgent');
+    order.push(name);
+    semaphore.release();
+  };
+
+  await Promise.all(['first', 'second', 'third', 'urgent'].map(use));
+  expect(order).toEqual(['first', 'urgent', 'second', 'third']);
+});
+
+it('gives its reserve only to urgent callers', async () => {
+  const semaphore = new Semaphore(clock, { size: 1, reserve: 1 });
+  await semaphore.acquire(inAMinute());
+  const ordinary = semaphore.acquire(inAMinute());
+
+  expect(await semaphore.acquire(inAMinute(), true)).toBe(true);
+  expect(await semaphore.acquire(clock.nowMs(), true)).toBe(false);
+  semaphore.release();
+  semaphore.dismissWaiters();
+  expect(await ordinary).toBe(false);
+});

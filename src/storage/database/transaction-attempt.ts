@@ -1,0 +1,87 @@
+import {
+  type ConnectionProvider,
+  Transaction as KyselyTransaction,
+  type TransactionSettings,
+} from 'kysely';
+import { ignore } from '../../foundation/std/index.ts';
+import type { Queryable } from './bookkeeping.ts';
+import type { Connection } from './connection.ts';
+import type { Props } from './dialect.ts';
+import { withoutDrizzleWrapper } from './drizzle.ts';
+import { StatementQueue } from './statement-queue.ts';
+
+/** How the platform prepares a transaction that it hands to a handler. */
+export interface TransactionHooks {
+  /** The transaction begins with its first statement, and holds no lock and no connection until then. */
+  readonly isLazy?: boolean;
+  /** Runs when the transaction has begun, before any other statement. */
+  first?(tx: Queryable): Promise<void>;
+  /** Runs while the transaction waits for a connection. The transaction goes on when both have ended. */
+  whileWaiting?(connected: Promise<void>): Promise<void>;
+}
+
+interface AttemptOptions extends TransactionHooks {
+  readonly props: Props;
+  readonly settings: TransactionSettings;
+  retry<T>(attempt: () => Promise<T>): Promise<T>;
+}
+
+/** One run of a transaction's callback, from BEGIN to COMMIT or ROLLBACK. */
+export class TransactionAttempt<Tables> {
+  readonly #options: AttemptOptions;
+  #begun: Promise<Connection> | undefined;
+
+  constructor(options: AttemptOptions) {
+    this.#options = options;
+  }
+
+  async run<T>(work: (tx: KyselyTransaction<Tables>) => Promise<T>): Promise<T> {
+    const { isLazy, retry } = this.#options;
+    if (!isLazy) this.#begun = this.#begin();
+
+    // A failure to begin is retried here, which spares repeating what the callback has done so far.
+    const beginLate = (): Promise<Connection> => (this.#begun ??= retry(() => this.#begin()));
+    const queue = new StatementQueue((await this.#begun) ?? beginLate);
+
+    try {
+      const value = await work(this.#transactionOn(queue));
+      await queue.close('commit');
+      await (await this.#begun)?.commit();
+      return value;
+    } catch (error) {
+      await queue.close('rollback');
+      const connection = await this.#begun;
+      await connection?.rollback();
+
+      // The callback may have wrapped a conflict, or have taken it for a reason to refuse.
+      throw connection?.transientFailure ?? withoutDrizzleWrapper(error);
+    }
+  }
+
+  async #begin(): Promise<Connection> {
+    const { props, settings, first, whileWaiting } = this.#options;
+    const connection = props.connect();
+    const connected = connection.begin({ ...settings, isRetried: true });
+
+    try {
+      await whileWaiting?.(connected);
+      await connected;
+      await first?.(this.#transactionOn(new StatementQueue(connection)));
+      return connection;
+    } catch (error) {
+      await connected.catch(ignore);
+      await connection.rollback();
+      throw error;
+    }
+  }
+
+  #transactionOn(provider: ConnectionProvider): KyselyTransaction<Tables> {
+    const { config, dialect, driver, executor } = this.#options.props;
+    return new KyselyTransaction({
+      config,
+      dialect,
+      driver,
+      executor: executor.withConnectionProvider(provider),
+    });
+  }
+}
