@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import * as http2 from 'node:http2';
 import { type AddressInfo, createServer } from 'node:net';
 import { fromBinary, toBinary } from '@bufbuild/protobuf';
+import { MethodOptions_IdempotencyLevel as Idempotency } from '@bufbuild/protobuf/wkt';
 import { createClient } from '@connectrpc/connect';
 import * as grpcJs from '@grpc/grpc-js';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -404,3 +405,20 @@ describe('streams', () => {
     expect(error.code).toBe('unavailable');
   });
 });
+
+it.each([
+  ['IDEMPOTENT', 'unavailable'],
+  ['NO_SIDE_EFFECTS', 'not_found'],
+])(
+  'a call of a method that is %s, which fails and whose copy is refused, gives %s',
+  async (level, code) => {
+    const codes = ['internal', 'not_found'];
+    const refuse = () => Promise.reject(new HoldfastError(codes.shift(), 'No.'));
+    const { calls } = callsTo((await serve(refuse)).port, (await serve(refuse)).port);
+    const methods = [{ ...Parrot.method.learn, idempotency: Idempotency[level] }];
+    const client = createClient({ ...Parrot, methods }, calls.transport('a'));
+
+    await expect(client.learn({ text: 'x' }, { timeoutMs: 10_000 })).rejects.toMatchObject({ code });
+    expect(codes).toEqual([]);
+  },
+);
