@@ -32,6 +32,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   events: async () => (await import('./events/bench.ts')).benchEvents(),
   transactions: async () => (await import('./transactions/bench.ts')).benchTransactions(),
   analytics: async () => (await import('./analytics/bench.ts')).benchAnalytics(),
+  programs: async () => (await import('./programs/bench.ts')).benchPrograms(),
   simulate: async () => (await import('./simulate/bench.ts')).benchSimulate(),
   growth: async () => (await import('./growth/bench.ts')).benchGrowth(),
 };

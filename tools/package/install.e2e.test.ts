@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { guideArguments, guideReport, writeGiftCards } from './testing/gift-cards.ts';
 import { copyCheckout, expectLibraryToWork, root, terminalIn, tryApp } from './testing/user.ts';
 
 const work = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-install-')));
@@ -32,4 +33,13 @@ it('packs, creates a project from the tarball, installs it and runs it', async (
   const app = await tryApp(user);
   expect(await app.holdfast('backup ../shop.tgz')).toContain('Wrote and verified');
   await app.stop();
+}, 300_000);
+
+it('finds a bug from that tarball, in a project that does not depend on Holdfast', async () => {
+  const { cwd, run } = terminal('cards');
+  writeGiftCards(cwd);
+  // A migration command runs code that the package passes to it as text.
+  const command = `holdfast ${guideArguments.join(' ')} --migrate 'node -e 0' --workers 1`;
+  const output = await run(`! npx --yes --package "${work}"/holdfast-*.tgz ${command} 2>&1`);
+  expect(output).toContain(guideReport.split('\n')[0]);
 }, 300_000);

@@ -1,6 +1,6 @@
 // NestJS and TypeORM, which creates the tables at each start. The bug is a lost update: `save` after `find`.
 import 'reflect-metadata';
-import { Body, Controller, Get, Inject, Module, Param, Post } from '@nestjs/common';
+import { Body, Controller, Delete, Get, Inject, Module, Param, Patch, Post } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { TypeOrmModule } from '@nestjs/typeorm';
 import {
@@ -36,6 +36,24 @@ class Transfers {
     });
   }
 
+  refund({ id }) {
+    return this.source.transaction(async (entities) => {
+      const receipt = await entities.findOne(Receipt, { where: { id }, lock: { mode: 'pessimistic_write' } });
+      if (receipt === null) return;
+      await entities.increment(Account, { id: 1 }, 'balance', receipt.amount);
+      await entities.decrement(Account, { id: 2 }, 'balance', receipt.amount);
+      await entities.remove(receipt);
+    });
+  }
+
+  async annotate({ id }, { note }) {
+    await this.source.manager.update(Receipt, { id }, { note });
+  }
+
+  list() {
+    return this.source.manager.find(Receipt, { order: { at: 'ASC' } });
+  }
+
   find({ id }) {
     return this.source.manager.findOneBy(Receipt, { id });
   }
@@ -48,14 +66,18 @@ Entity('accounts')(Account);
 
 PrimaryGeneratedColumn('uuid')(Receipt.prototype, 'id');
 Column('integer')(Receipt.prototype, 'amount');
+Column('text', { default: '' })(Receipt.prototype, 'note');
 CreateDateColumn()(Receipt.prototype, 'at');
 Entity('receipts')(Receipt);
 
-function route(name, method, parameter) {
-  parameter(Transfers.prototype, name, 0);
+function route(name, method, ...parameters) {
+  for (const [index, parameter] of parameters.entries()) parameter(Transfers.prototype, name, index);
   method(Transfers.prototype, name, Object.getOwnPropertyDescriptor(Transfers.prototype, name));
 }
 route('create', Post(), Body());
+route('refund', Delete(':id'), Param());
+route('annotate', Patch(':id'), Param(), Body());
+route('list', Get());
 route('find', Get(':id'), Param());
 Inject(DataSource)(Transfers, undefined, 0);
 Controller('transfers')(Transfers);

@@ -7,6 +7,7 @@ import { HoldfastError, parseEnvFile } from '../../foundation/std/index.ts';
 import {
   type Plan,
   type Program,
+  readCalls,
   simulatedDatabaseUrl,
   simulateLimits,
 } from '../../verification/simulate/index.ts';
@@ -20,6 +21,7 @@ import {
   type Topology,
 } from '../topology/index.ts';
 import {
+  callFilesOf,
   checkPrograms,
   type NodeStart,
   nodeStartOf,
@@ -132,6 +134,7 @@ export async function planOf(options: PlanOptions, dataFolder: string): Promise<
     apis,
     routed: routedServices({ ...topology, processes: specs }),
     schemas: [...starts].flatMap(([name, start]) => schemaOf(start, firstOf(name))),
+    calls: await readCalls([...starts].flatMap(([name, start]) => callFilesOf(name, start))),
     startServer,
   };
 }

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
 import { didYouMean, HoldfastError } from '../../foundation/std/index.ts';
-import { nodeCommandsOf, type Program, type SchemaSource } from '../../verification/simulate/index.ts';
+import { type CallFile, nodeCommandsOf, type Program, type SchemaSource } from '../../verification/simulate/index.ts';
 import { type Environment, Modules } from '../../verification/virtual-node/index.ts';
 
 /** A Node program that knows nothing of Holdfast. Paths are relative to `cwd`. */
@@ -32,10 +32,10 @@ export interface NodeStart extends ProgramOptions {
   readonly preloads?: readonly (readonly ['require' | 'import', string])[];
 }
 
-export const simulatedRedisUrl = 'redis://localhost:6379';
+export const simulatedRedisUrl = 'redis://redis.simulated:6379';
 
 const optionNames = ['main', 'args', 'cwd', 'env', 'migrate', 'schema', 'database', 'openapi', 'requests'];
-const reservedNames = ['registry', 'gateway'];
+const reservedNames = ['registry', 'gateway', 'redis'];
 const takesValue = /^(-r|--require|--import|--env-file(-if-exists)?)$/;
 
 function refuse(text: string): never {
@@ -44,7 +44,7 @@ function refuse(text: string): never {
 
 const pathOf = (given: string | URL): string => (given instanceof URL ? fileURLToPath(given) : given);
 
-export const pathIn = ({ cwd = '.' }: ProgramOptions, path: string | URL): string =>
+const pathIn = ({ cwd = '.' }: ProgramOptions, path: string | URL): string =>
   resolve(pathOf(cwd), pathOf(path));
 
 export function checkPrograms(programs: Readonly<Record<string, ProgramOptions>>): void {
@@ -110,7 +110,7 @@ function environmentFor(name: string, start: NodeStart, given: Environment): Env
       inherited.filter(([key, value]) => !key.startsWith('HOLDFAST_') && !/\$\{/.test(value ?? '')),
     ),
     PWD: pathIn(start, '.'),
-    DATABASE_URL: `postgres://postgres:postgres@localhost:5432/${start.database ?? name}`,
+    DATABASE_URL: `postgres://postgres:postgres@postgres.simulated:5432/${start.database ?? name}`,
     ...given,
     ...start.env,
   };
@@ -149,6 +149,13 @@ export function standaloneProgram(start: NodeStart, placement: Placement): Progr
       await modules.load(pathToFileURL(mainFile).href, { isMain: true });
     },
   };
+}
+
+export function callFilesOf(service: string, start: NodeStart): CallFile[] {
+  return (['openapi', 'requests'] as const).flatMap((kind) => {
+    const given = start[kind];
+    return given === undefined ? [] : [{ kind, service, file: pathIn(start, given) }];
+  });
 }
 
 export function schemaOf(start: NodeStart, { service, env }: Program): SchemaSource[] {

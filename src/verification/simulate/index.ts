@@ -9,6 +9,7 @@ export { limits as simulateLimits } from './limits.ts';
 export { Outcomes, recordFetch } from './outcomes.ts';
 export { simulatedDatabaseUrl } from './postgres/address.ts';
 export { ServerUnusable } from './postgres/errors.ts';
+export { type CallFile, readCalls } from './programs/calls.ts';
 export type { SchemaSource } from './programs/migration/schema.ts';
 export { nodeCommandsOf } from './programs/node-command.ts';
 export type { Plan, Program } from './programs.ts';

@@ -29,6 +29,8 @@ export interface Reply {
   /** The name of a failure, such as `not_found`. The default is the status. */
   readonly reason?: string | undefined;
   readonly body?: unknown;
+  /** The headers whose values a later request may carry, such as `location`. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   /** The cookies that the response set. */
   readonly cookies?: Readonly<Record<string, string>> | undefined;
 }

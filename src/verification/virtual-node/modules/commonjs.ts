@@ -1,5 +1,5 @@
 import NodeModule, { isBuiltin } from 'node:module';
-import { dirname, extname } from 'node:path';
+import { delimiter, dirname, extname, resolve as resolvePath } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type CompiledScript, cached, compile, compileScript } from './compile.ts';
 import { type ModuleId, type Requirer, resolveRequire } from './toolchain.ts';
@@ -44,7 +44,7 @@ class ScriptModule {
     this.id = id;
     this.filename = id;
     this.path = dirname(id);
-    this.paths = loader.api._nodeModulePaths(this.path);
+    this.paths = [...loader.api._nodeModulePaths(this.path), ...loader.nodePath];
     this.parent = parent;
   }
 
@@ -60,6 +60,7 @@ class ScriptModule {
 /** The scripts and JSON files of one thread. */
 export class Scripts {
   readonly api: ModuleApi;
+  readonly nodePath = (process.env.NODE_PATH ?? '').split(delimiter).filter(Boolean).map((each) => resolvePath(each));
   readonly #host: ScriptHost;
   #main: ScriptModule | undefined;
 

@@ -22,7 +22,8 @@ interface Launch {
 }
 
 const refusedExitCode = 86;
-const databaseUrl = 'postgres://postgres:postgres@127.0.0.1:5432/app';
+/** Outside a namespace, loopback may have a real server. */
+const databaseHosts = { namespace: '127.0.0.1', interception: 'postgres.simulated' };
 
 /** With a namespace for process ids, nothing that the command starts outlives it. */
 const unshare = [
@@ -43,8 +44,9 @@ const enterNamespace = `node=$0 script=$1; shift
  * starts Node, with its connections intercepted. Rejects with `failed_precondition` if neither is possible.
  */
 export async function runConfined(command: string, confinement: Confinement): Promise<void> {
-  const env = environmentOf(confinement);
-  const launches = inNamespace(command, confinement, env) ?? intercepted(command, confinement);
+  const isolated = inNamespace(command, confinement);
+  const launches = isolated ?? intercepted(command, confinement);
+  const env = environmentOf(confinement, isolated ? databaseHosts.namespace : databaseHosts.interception);
 
   for (const launch of launches) {
     const { code, output } = await run(launch.argv, confinement.workingFolder, { ...env, ...launch.env });
@@ -64,14 +66,15 @@ function refuse(command: string, why: string): never {
   throw new HoldfastError('failed_precondition', text);
 }
 
-function environmentOf({ env, workingFolder }: Confinement): Environment {
+function environmentOf({ env, workingFolder }: Confinement, host: string): Environment {
+  const databaseUrl = `postgres://postgres:postgres@${host}:5432/app`;
   const redirected = Object.entries(env)
     .filter(([name]) => !name.startsWith('PG'))
     .map(([name, value]) => [name, /^postgres(ql)?:\/\//.test(value ?? '') ? databaseUrl : value]);
   return {
     ...Object.fromEntries(redirected),
     PATH: [join(workingFolder, 'node_modules', '.bin'), env.PATH].join(delimiter),
-    PGHOST: '127.0.0.1',
+    PGHOST: host,
     PGUSER: 'postgres',
     NODE_OPTIONS: undefined,
     // Otherwise these tools wait for the network.
@@ -89,7 +92,7 @@ function save({ scratchFolder }: Confinement, name: string, script: string): str
 const preloading = (confinement: Confinement, script: string): string =>
   `--require ${JSON.stringify(save(confinement, 'preload.cjs', script))}`;
 
-function inNamespace(command: string, confinement: Confinement, env: Environment): Launch[] | undefined {
+function inNamespace(command: string, confinement: Confinement): Launch[] | undefined {
   if (process.platform !== 'linux') return undefined;
   const { socketPath } = confinement;
   const sockets = socketFiles().filter((path) => path !== socketPath);
@@ -104,7 +107,7 @@ function inNamespace(command: string, confinement: Confinement, env: Environment
   ];
 
   const [program = '', ...probe] = argvFor('--version');
-  if (spawnSync(program, probe, { env }).status !== 0) return undefined;
+  if (spawnSync(program, probe, { env: { PATH: confinement.env.PATH } }).status !== 0) return undefined;
 
   const nodeOptions = preloading(confinement, scriptOf(redirectConnections, socketPath, true));
   return [

@@ -1,0 +1,40 @@
+import { join, resolve } from 'node:path';
+import { type Invocation, UsageError } from '../invocation.ts';
+import type { Task } from './wire.ts';
+
+const programFlags = ['program', 'migrate', 'schema', 'openapi', 'requests'] as const;
+
+const quoted = (text: string): string => (/^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
+
+/** The task of `--program`, which needs no config. Returns undefined without that flag. */
+export function programTask({ args: [scenario], options, folder }: Invocation): Task | undefined {
+  const { program: main, migrate, schema, openapi, requests, postgres } = options;
+  const given = programFlags.filter((flag) => options[flag] !== undefined);
+  if (given.length === 0) return undefined;
+
+  if (main === undefined) throw new UsageError(`--${given[0]} needs --program, the file that starts the application.`);
+  if ((scenario ?? openapi ?? requests) === undefined) {
+    throw new UsageError('Say how the program is called: --requests <file.har>, --openapi <file>, or a scenario.');
+  }
+  // An application's DATABASE_URL may be that of production.
+  if (postgres === true) throw new UsageError('With --program, --postgres needs a URL. Without it a private server is used.');
+
+  const command = [
+    'npx holdfast simulate',
+    scenario && quoted(scenario),
+    ...given.map((flag) => `--${flag} ${quoted(options[flag] ?? '')}`),
+    postgres && '--postgres <url>',
+  ];
+  return {
+    folder,
+    program: { main, migrate, schema, openapi, requests },
+    configFile: undefined,
+    systems: undefined,
+    file: scenario && resolve(folder, scenario),
+    isGenerated: (openapi ?? requests) !== undefined,
+    postgres,
+    bug: undefined,
+    reportFolder: join(folder, '.holdfast', 'simulations'),
+    command: command.filter(Boolean).join(' '),
+  };
+}

@@ -1,0 +1,24 @@
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { Plan } from '../programs.ts';
+
+/** A file that says how a program is called. */
+export interface CallFile {
+  readonly kind: 'openapi' | 'requests';
+  readonly file: string;
+  readonly service: string;
+}
+
+export async function readCalls(files: readonly CallFile[]): Promise<Plan['calls']> {
+  const [first] = files;
+  if (first === undefined) return undefined;
+
+  if (files.every(({ kind }) => kind === 'openapi')) {
+    const { readOpenApi } = await import('./openapi/operations.ts');
+    const operations = files.flatMap(({ file, service }) => readOpenApi(file, service));
+    return files.length === 1 ? operations : operations.map((each) => ({ ...each, name: `${each.service} ${each.name}` }));
+  }
+  if (files.length > 1) throw new HoldfastError('invalid_argument', 'Give either OpenAPI documents or one recording.');
+
+  const { Recording } = await import('./recording/recording.ts');
+  return new Recording(first.file, first.service);
+}

@@ -1,0 +1,29 @@
+import type { StoryEvent, World } from '../world.ts';
+
+/** Characters that are shown on each side of the difference. */
+const contextLength = 50;
+
+function describe(event: StoryEvent | undefined, redact: (text: string) => string): string {
+  if (event === undefined) return 'nothing more happens';
+  const { atMs, from, text, detail = '' } = event;
+  return redact(`${from} ${text} ${detail} at ${atMs.toFixed(3)} ms`).replaceAll(/\s+/g, ' ');
+}
+
+/** Says where two runs of one seed part. Returns undefined if they are the same. */
+export function firstDifference(one: World, other: World, redact = (text: string): string => text): string | undefined {
+  if (one.traceHash === other.traceHash) return undefined;
+  const [first = [], second = []] = [one, other].map(({ story }) => story.filter(({ type }) => type !== 'note'));
+
+  for (let index = 0; index < Math.max(first.length, second.length); index++) {
+    const before = describe(first[index], redact);
+    const after = describe(second[index], redact);
+    if (before === after) continue;
+
+    let offset = 0;
+    while (before[offset] === after[offset]) offset += 1;
+    const excerpt = (text: string): string => text.slice(Math.max(0, offset - contextLength), offset + contextLength);
+    const { from, type } = (first[index] ?? second[index]) as StoryEvent;
+    return `The first difference is in a ${type} of ${from}:\n  ${excerpt(before)}\n  ${excerpt(after)}`;
+  }
+  return 'Its events are the same, but a server returned other values.';
+}

@@ -1,0 +1,76 @@
+import { dirname, resolve } from 'node:path';
+import { unescape as unescapeUri } from 'node:querystring';
+import { parse } from 'yaml';
+import { isRecord } from '../../calls/values.ts';
+import { readInputFile, refuseFile } from '../input-file.ts';
+import { limits } from '../limits.ts';
+
+export type Part = Readonly<Record<string, unknown>>;
+
+/** An OpenAPI document, with the local files that it refers to. */
+export class OpenApiDocument {
+  readonly root: Part;
+  readonly #file: string;
+  readonly #files = new Map<string, unknown>();
+  /** The file that each object is in. */
+  readonly #homes = new WeakMap<object, string>();
+
+  constructor(file: string) {
+    this.#file = file;
+    this.root = Object(this.#load(file));
+    if (this.root.swagger !== undefined) refuseFile(file, 'is Swagger 2. Convert it to OpenAPI 3.0 or 3.1.');
+    if (!/^3\b/.test(String(this.root.openapi))) {
+      refuseFile(file, 'is not an OpenAPI 3.0 or 3.1 document: it has no such `openapi` field.');
+    }
+  }
+
+  /** Follows references. Anything but an object counts as an empty one. */
+  part(given: unknown): Part {
+    let part = given;
+    for (let count = 0; isRecord(part) && typeof part.$ref === 'string'; count++) {
+      if (count > limits.nestingMax) refuseFile(this.#file, `has a $ref that leads to itself: ${part.$ref}`);
+      part = this.#target(part.$ref, this.#homes.get(part) ?? this.#file);
+    }
+    return isRecord(part) ? part : {};
+  }
+
+  parts(given: unknown): Part[] {
+    return Array.isArray(given) ? given.map((each) => this.part(each)) : [];
+  }
+
+  #target(reference: string, home: string): unknown {
+    if (/^([a-z][\w+.-]*:|[\\/]{2})/i.test(reference)) {
+      refuseFile(home, `has the remote $ref ${reference}, which is never fetched. Bundle the document first.`);
+    }
+
+    const [path = '', pointer = ''] = reference.split('#');
+    let target = this.#load(path === '' ? home : resolve(dirname(home), path));
+    for (const key of pointer.split('/').slice(1)) {
+      target = Object(target)[unescapeUri(key).replaceAll('~1', '/').replaceAll('~0', '~')];
+    }
+    return target ?? refuseFile(home, `has a $ref to nothing: ${reference}`);
+  }
+
+  #load(file: string): unknown {
+    if (this.#files.has(file)) return this.#files.get(file);
+
+    const content = parseText(file, readInputFile(file));
+    const mark = (value: unknown, depth: number): void => {
+      if (typeof value !== 'object' || value === null || this.#homes.has(value)) return;
+      if (depth > limits.nestingMax) refuseFile(file, `is nested more than ${limits.nestingMax} levels deep.`);
+      this.#homes.set(value, file);
+      for (const item of Object.values(value)) mark(item, depth + 1);
+    };
+    mark(content, 0);
+    this.#files.set(file, content);
+    return content;
+  }
+}
+
+function parseText(file: string, text: string): unknown {
+  try {
+    return /^\s*\{\s*"/.test(text) ? JSON.parse(text) : parse(text, { merge: true, logLevel: 'error' });
+  } catch (error) {
+    return refuseFile(file, `is not valid JSON or YAML: ${(error as Error).message.split('\n', 1)}`);
+  }
+}

@@ -1,0 +1,69 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { expect, it, onTestFinished } from 'vitest';
+import { Prng } from '../../../../foundation/std/index.ts';
+import { valueFor } from '../../generated/schema-values.ts';
+import { project } from '../testing/project.ts';
+import { readOpenApi } from './operations.ts';
+
+const read = (content, others) => readOpenApi(join(project({ 'api.yaml': content, ...others }), 'api.yaml'), 'app');
+
+const document = `
+openapi: 3.0.3
+servers: [{ url: 'https://real.invalid/{version}', variables: { version: { default: v1 } } }]
+security: [{ key: [] }]
+components:
+  securitySchemes: { key: { type: apiKey, in: header, name: X-Key } }
+paths:
+  /carts/{id}:
+    parameters: [{ name: tags, in: query, explode: false, schema: { type: array } }]
+    put:
+      requestBody: { content: { application/json: { schema: { $ref: 'parts/item.yaml#/Item' } } } }`;
+const item = `
+Row: { required: [id, kind], properties: { id: { readOnly: true }, kind: { enum: [tea] } } }
+Item:
+  allOf:
+    - $ref: '#/Row'
+    - required: [count]
+      properties:
+        count: { type: integer, minimum: 4, exclusiveMinimum: true, maximum: 5 }
+        next: { $ref: '#/Item' }`;
+
+it('describes an input through references, allOf and the bounds of OpenAPI 3.0', () => {
+  const [operation] = read(document, { 'parts/item.yaml': item });
+  expect(operation).toMatchObject({ name: 'PUT /v1/carts/:id', auth: 'required' });
+  for (let seed = 0; seed < 20; seed++) {
+    const { next: _, ...body } = valueFor(operation.input, { random: new Prng(seed) }).body;
+    expect(body).toEqual({ kind: 'tea', count: 5 });
+  }
+});
+
+it('sends a call to the instance, and follows no redirect', async () => {
+  const server = createServer(async (request, response) => {
+    response.writeHead(302, { location: '/elsewhere' });
+    response.end(JSON.stringify([request.url, request.headers['x-key'], await text(request)]));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+
+  const [operation] = read(document, { 'parts/item.yaml': item });
+  const call = { input: { id: 'a/b', tags: [1, 2], body: { count: 5 } }, caller: { token: 't' } };
+  const reply = await operation.send(call, { address: () => `http://127.0.0.1:${server.address().port}` });
+  expect(reply).toMatchObject({ status: 302, body: ['/v1/carts/a%2Fb?tags=1%2C2', 't', '{"count":5}'] });
+});
+
+const referring = ($ref) => ({ openapi: '3.1.0', paths: { '/a': { $ref } } });
+
+it.each([
+  ['is not valid JSON or YAML', 'a: [b'],
+  ['is not an OpenAPI 3.0 or 3.1 document', ''],
+  ['is Swagger 2', { swagger: '2.0' }],
+  ['has no operations', { openapi: '3.1.0', paths: [null] }],
+  ['which is never fetched', referring('https://real.invalid/a.json')],
+  ['has a $ref to nothing', referring('#/missing')],
+  ['leads to itself', referring('#/paths/~1a')],
+])('refuses a document with "%s"', (message, content) => {
+  expect(() => read(content)).toThrow(message);
+});

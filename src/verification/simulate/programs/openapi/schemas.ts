@@ -1,0 +1,74 @@
+import type { JsonSchema } from '../../../../application/api/schemas/index.ts';
+import { sampleFile } from '../request.ts';
+import type { OpenApiDocument, Part } from './document.ts';
+
+const bounds = { exclusiveMinimum: 'minimum', exclusiveMaximum: 'maximum' } as const;
+
+/** Turns the schemas of a document into plain JSON Schemas for requests. */
+export class RequestSchemas {
+  /** What the returned schemas refer to. */
+  readonly $defs: Record<string, JsonSchema> = {};
+  readonly #document: OpenApiDocument;
+  readonly #names = new Map<Part, string>();
+
+  constructor(document: OpenApiDocument) {
+    this.#document = document;
+  }
+
+  /** Returns a reference, because a schema may contain itself. */
+  convert(given: unknown): JsonSchema {
+    const schema = this.#document.part(given);
+    let name = this.#names.get(schema);
+    if (name === undefined) {
+      name = `schema${this.#names.size}`;
+      this.#names.set(schema, name);
+      this.$defs[name] = this.#plain(this.#merged(schema, new Set()));
+    }
+    return { $ref: `#/$defs/${name}` };
+  }
+
+  /** Folds `allOf` into the schema. */
+  #merged(schema: Part, visited: Set<Part>): Part {
+    visited.add(schema);
+    const { allOf, ...own } = schema;
+    const others = this.#document.parts(allOf).filter((each) => !visited.has(each));
+    // A variant may extend the schema that lists the variants.
+    const withoutChoice = (part: Part): Part => (part.discriminator ? { ...part, oneOf: undefined } : part);
+    const isExtension = others.length > 1 || own.properties !== undefined;
+    const bases = others.map((each) => this.#merged(each, visited));
+    const parts = [...(isExtension ? bases.map(withoutChoice) : bases), own];
+
+    const merged = Object.assign({}, ...parts);
+    if (merged.properties) merged.properties = Object.assign({}, ...parts.map(({ properties }) => properties));
+    merged.required = parts.flatMap(({ required }) => (Array.isArray(required) ? required : []));
+    return merged;
+  }
+
+  #plain({ oneOf, anyOf, ...schema }: Part): JsonSchema {
+    const document = this.#document;
+    const choices = document.parts(oneOf ?? anyOf);
+    if (choices.length > 0) {
+      const extended = (choice: Part): Part => (schema.properties ? { allOf: [schema, choice] } : choice);
+      return { anyOf: choices.map((choice) => this.convert(extended(choice))) };
+    }
+    if (schema.format === 'binary' || schema.contentMediaType !== undefined) return { const: sampleFile };
+
+    const plain: Record<string, unknown> = { ...schema };
+    if (!Array.isArray(schema.enum)) delete plain.enum;
+    // OpenAPI 3.0 marks a bound as exclusive with a flag.
+    for (const [exclusive, inclusive] of Object.entries(bounds)) {
+      if (schema[exclusive] === false) delete plain[exclusive];
+      if (schema[exclusive] !== true) continue;
+      plain[exclusive] = schema[inclusive];
+      delete plain[inclusive];
+    }
+
+    if (schema.items !== undefined) plain.items = this.convert(schema.items);
+    if (schema.prefixItems !== undefined) plain.prefixItems = document.parts(schema.prefixItems).map((each) => this.convert(each));
+    if (schema.properties !== undefined) {
+      const writable = Object.entries(Object(schema.properties)).filter(([, each]) => !document.part(each).readOnly);
+      plain.properties = Object.fromEntries(writable.map(([name, each]) => [name, this.convert(each)]));
+    }
+    return plain;
+  }
+}

@@ -1,0 +1,103 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { simulate } from '../../../operations/scenario/index.ts';
+import { postgresUrl as postgres } from '../../../storage/database/testing/postgres/index.ts';
+import { project, responding, responsesOf } from './testing/project.ts';
+
+it('gives each instance behind the address its own packages, globals and handlers', async () => {
+  const folder = project({
+    'node_modules/counter/index.js': 'let count = 0; module.exports = () => ++count;',
+    'lib/aliased.js': "module.exports = require('../esm.mjs');",
+    'esm.mjs': 'export let count = 0; export const add = () => ++count;',
+    'main.js': responding(`
+      global.visits = (global.visits ?? 0) + 1;
+      Reflect.visits = (Reflect.visits ?? 0) + 1;
+      require('fs').visits = (require('fs').visits ?? 0) + 1;
+      require('aliased').add();
+      const hidden = await new Function('file', 'return import(file)')('./esm.mjs');
+      Promise.reject(visits);
+      const handled = await new Promise((resolve) => process.once('unhandledRejection', resolve));
+      return [require('counter')(), visits, Reflect.visits, require('fs').visits, hidden.count, handled];`),
+  });
+  const seen = await responsesOf(folder, { postgres, count: 3, env: { NODE_PATH: 'lib' } });
+  expect(seen.slice(0, 3).map((each) => each.join(''))).toEqual(['111111', '111111', '222222']);
+  expect([globalThis.visits, Reflect.visits]).toEqual([undefined, undefined]);
+});
+
+it('sends what a program writes to a scratch folder, which each seed finds empty', async () => {
+  const folder = project({
+    'data/kept': 'real',
+    'data/removed': 'real',
+    'main.js': responding(`
+      const fs = require('fs');
+      fs.appendFileSync('data/kept', ' and more');
+      await fs.promises.unlink(__dirname + '/data/removed');
+      await fs.promises.mkdir('data/a/b', { recursive: true });
+      await require('stream/promises').pipeline(fs.createReadStream('data/kept'), fs.createWriteStream('copy'));
+      fs.renameSync('copy', 'data/a/b/moved');
+      const handle = await fs.promises.open('data/a/b/moved');
+      return [await handle.readFile('utf8'), fs.readdirSync('data')];`),
+  });
+  const seen = await responsesOf(folder, { postgres, seeds: 2 });
+  expect(seen.slice(-2)).toEqual(Array(2).fill(['real and more', ['a', 'kept']]));
+  expect(['kept', 'removed'].map((name) => readFileSync(join(folder, 'data', name), 'utf8'))).toEqual(['real', 'real']);
+  expect(existsSync(join(folder, 'data/a'))).toBe(false);
+});
+
+it('puts defaults and triggers of a dump on virtual time and seeded UUIDs, and delivers notifications', async () => {
+  const folder = project({
+    'dump.sql': String.raw`\restrict abc
+      CREATE TABLE t (id uuid DEFAULT gen_random_uuid(), at timestamptz DEFAULT CURRENT_TIMESTAMP, note text);
+      ALTER TABLE t OWNER TO production;
+      COPY t (note) FROM stdin;
+      now(); it's text
+      \.
+      CREATE FUNCTION tell() RETURNS trigger LANGUAGE plpgsql AS $$
+        BEGIN PERFORM pg_notify('news', extract(year FROM now() + '1 day')::text); RETURN NEW; END $$;
+      CREATE TRIGGER tell AFTER INSERT ON t EXECUTE FUNCTION tell();`.replaceAll(/^ +/gm, ''),
+    'main.js': responding(`
+      const pool = new (require('pg').Pool)({ connectionString: process.env.DATABASE_URL });
+      const first = async (sql) => (await pool.query(sql)).rows[0];
+      const listener = await pool.connect();
+      await listener.query('LISTEN news');
+      const notified = require('events').once(listener, 'notification');
+      await new Promise((resolve) => setTimeout(resolve, 5_000));
+      const { id, at } = await first('INSERT INTO t DEFAULT VALUES RETURNING *');
+      return { id, ageS: Math.round((Date.now() - at) / 1_000), year: (await notified)[0].payload,
+        ...await first("SELECT note FROM t WHERE note LIKE 'now()%'"),
+        ...await first("SELECT column_default FROM information_schema.columns WHERE column_name = 'at'") };`),
+  });
+  const options = { postgres, program: { schema: 'dump.sql' } };
+  const [first, second] = (await responsesOf(folder, { ...options, seeds: 2 })).slice(-2);
+  expect(first).toMatchObject({ ageS: 0, year: '2030', note: "now(); it's text", column_default: 'CURRENT_TIMESTAMP' });
+  expect(second.id).not.toBe(first.id);
+  expect((await responsesOf(folder, { ...options, seed: 2 }))[0]).toEqual(second);
+});
+
+it("simulates a config's command that starts Node, which others find in the registry", async () => {
+  const folder = project({
+    'package.json': { scripts: { start: 'GREETING=hi node -r ./first.js main loud' } },
+    'first.js': "global.name = 'Ada';",
+    'main.js': responding('return [process.env.GREETING, name, process.argv[2]];'),
+    'holdfast.config.mts': "export default { gateway: false, services: { legacy: { command: 'npm start' } } };",
+  });
+  await simulate({
+    config: join(folder, 'holdfast.config.mts'),
+    postgres,
+    seeds: 1,
+    faults: [],
+    workload: async ({ request }) => (await request('legacy', { path: '/' })).json(),
+    invariant: ({ result }) => expect(result).toEqual(['hi', 'Ada', 'loud']),
+  });
+});
+
+it.each([
+  ["console.error('SECRET is not set'); process.exit(3);", /cannot start: it exited with code 3.*\n.*SECRET is not/],
+  ["\nrequire('net').connect(3306, 'mysql.invalid');", /main.js:2:\d+: it connected to mysql.invalid:3306/],
+  ["require('child_process').exec('true');", /main.js:1:\d+: it started a process/],
+  ["require('./driver.node');", /main.js:1:\d+: it loaded driver.node, an addon that opens connections/],
+])('says why %j cannot be simulated', async (code, message) => {
+  const folder = project({ 'main.js': code, 'driver.node': '\0connect\0' });
+  await expect(responsesOf(folder, { postgres })).rejects.toThrow(message);
+});

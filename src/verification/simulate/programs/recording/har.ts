@@ -1,0 +1,147 @@
+import { existsSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { parse as parseQuery } from 'node:querystring';
+import { parseCookie } from 'cookie';
+import { z } from 'zod';
+import type { Reply } from '../../calls/call.ts';
+import { cookiesOf } from '../../calls/http.ts';
+import { parseIfJson } from '../../calls/values.ts';
+import { readInputFile, refuseFile } from '../input-file.ts';
+import { limits } from '../limits.ts';
+import { carriedHeaders, type RequestParts, sampleFile } from '../request.ts';
+
+/** A recorded request, and the response that it had. */
+export interface Exchange {
+  readonly request: RequestParts;
+  readonly reply: Reply;
+}
+
+const text = z.string().nullish();
+const Pairs = z.array(z.object({ name: z.string(), value: text, fileName: text })).nullish();
+/** Playwright may keep a body in a `_file` beside the recording. */
+const Content = z.object({ mimeType: text, text, encoding: text, params: Pairs, _file: text }).nullish();
+const Entry = z.object({
+  _resourceType: text,
+  request: z.object({ method: z.string(), url: z.string(), headers: Pairs, cookies: Pairs, postData: Content }),
+  response: z.object({ status: z.number(), headers: Pairs, cookies: Pairs, content: Content }),
+});
+const Har = z.object({ log: z.object({ entries: z.array(Entry) }) });
+
+type Entry = z.infer<typeof Entry>;
+
+const assetPath = /\.([cm]?[jt]sx?|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|ttf|wasm|webmanifest)$/i;
+const assetType = /^(image|font|audio|video)\b|script|css|stylesheet|manifest|event-?s|websocket/;
+const toolPath = /^\/(socket\.io|sockjs-node|@vite|_next|__)/;
+/** These describe the recorded connection or the browser's cache. */
+const droppedHeader = new RegExp(
+  '^(:|sec-|proxy-|if-none-match|if-modified-since)|' +
+    '^(host|connection|keep-alive|cookie|content-length|accept-encoding|transfer-encoding|te|expect|upgrade)$',
+);
+const localHost = /^(localhost|127\.|\[::1\])|\.(localhost|local|test)$/;
+
+/** Returns the requests to the application, without assets and other origins. */
+export function readHar(file: string): Exchange[] {
+  const calls = parseEntries(file).filter(isCall);
+  const origin = applicationOrigin(calls);
+  const own = calls.filter(({ request }) => new URL(request.url).origin === origin);
+
+  if (own.length === 0) refuseFile(file, 'has no answered requests, apart from assets. Record some use of the application.');
+  if (own.length > limits.recordedRequestsMax) {
+    refuseFile(file, `has ${own.length} requests to ${origin}. Record at most ${limits.recordedRequestsMax}.`);
+  }
+  return own.map((entry) => exchangeOf(entry, dirname(file)));
+}
+
+function parseEntries(file: string): Entry[] {
+  const source = readInputFile(file);
+  if (source.startsWith('PK')) refuseFile(file, 'is a zip archive. Unpack it, and name the .har file in it.');
+
+  // The parser's own message would quote the file, which has credentials in it.
+  const json = parseIfJson(source);
+  if (typeof json === 'string') refuseFile(file, 'is not a HAR file: it is not valid JSON. Save the recording again.');
+
+  const { data, error } = Har.safeParse(json);
+  const [issue] = error?.issues ?? [];
+  return data?.log.entries ?? refuseFile(file, `is not a HAR file. At ${issue?.path.join('.') || 'the top'}: ${issue?.message}.`);
+}
+
+function isCall({ request, response, _resourceType }: Entry): boolean {
+  const url = URL.parse(request.url);
+  if (!url?.protocol.startsWith('http') || response.status < 200 || toolPath.test(url.pathname)) return false;
+  if (/^(POST|PUT|PATCH|DELETE)$/i.test(request.method)) return _resourceType !== 'ping';
+
+  const types = [_resourceType, response.content?.mimeType];
+  const isAsset = assetPath.test(url.pathname) || types.some((type) => assetType.test(type ?? ''));
+  return /^GET$/i.test(request.method) && !isAsset;
+}
+
+/** Prefers this machine and the site of the first page to third parties, and then an API to its pages. */
+function applicationOrigin(calls: readonly Entry[]): string | undefined {
+  const siteOf = (url = ''): string | undefined => URL.parse(url)?.hostname.split('.').slice(-2).join('.');
+  const pageOrigin = calls.map(({ request }) => recordOf(headersOf(request)).origin).find(Boolean);
+  const page = pageOrigin ?? calls.find(({ response }) => response.content?.mimeType?.includes('html'))?.request.url;
+
+  const scores = [...Map.groupBy(calls, ({ request }) => new URL(request.url).origin)].map(([origin, entries]) => {
+    const writes = entries.filter(({ request }) => !/^GET$/i.test(request.method)).length;
+    const reads = entries.filter(({ response }) => response.content?.mimeType?.includes('json')).length;
+    const isOwn = localHost.test(new URL(origin).hostname) || siteOf(origin) === siteOf(page);
+    return { origin, isOwnApi: isOwn && writes + reads > 0, weight: 3 * writes + reads };
+  });
+  return scores.sort((a, b) => Number(b.isOwnApi) - Number(a.isOwnApi) || b.weight - a.weight)[0]?.origin;
+}
+
+const recordOf = (pairs: [string, string][]): Record<string, string> => Object.fromEntries(pairs);
+
+function headersOf({ headers }: Entry['request' | 'response']): [string, string][] {
+  return (headers ?? []).map(({ name, value }) => [name.toLowerCase(), value ?? '']);
+}
+
+/** Some tools list cookies only apart from the headers, and some put several headers in one. */
+function cookieLines(message: Entry['request' | 'response'], header: string): string[] {
+  const lines = headersOf(message).flatMap(([name, value]) => (name === header ? value.split('\n') : []));
+  return lines.length > 0 ? lines : (message.cookies ?? []).map(({ name, value }) => `${name}=${value}`);
+}
+
+function exchangeOf({ request, response }: Entry, folder: string): Exchange {
+  const url = new URL(request.url);
+  const headers = recordOf(headersOf(request).filter(([name]) => !droppedHeader.test(name)));
+  if (request.postData?.mimeType) headers['content-type'] ??= request.postData.mimeType;
+
+  return {
+    request: {
+      method: request.method.toUpperCase(),
+      path: url.pathname,
+      query: { ...parseQuery(url.search.slice(1)) },
+      headers,
+      cookies: { ...parseCookie(cookieLines(request, 'cookie').join('; ')) } as Record<string, string>,
+      body: bodyOf(request.postData, headers['content-type'] ?? '', folder),
+    },
+    reply: {
+      status: response.status,
+      body: parseIfJson(textOf(response.content, folder).replace(/^"([^"\\]*)"$/, '$1')),
+      headers: carriedHeaders(headersOf(response)),
+      cookies: cookiesOf(cookieLines(response, 'set-cookie')),
+    },
+  };
+}
+
+function textOf(content: z.infer<typeof Content>, folder: string): string {
+  const attached = content?._file && join(folder, basename(content._file));
+  if (attached && existsSync(attached)) return readInputFile(attached);
+  const given = content?.text ?? '';
+  return content?.encoding === 'base64' ? Buffer.from(given, 'base64').toString() : given;
+}
+
+/** Browsers do not record the content of an uploaded file. */
+function bodyOf(content: z.infer<typeof Content>, type: string, folder: string): unknown {
+  const body = textOf(content, folder);
+  if (body === '') {
+    const fields = content?.params?.map(({ name, value, fileName }) => [name, fileName ? sampleFile : value]);
+    return fields?.length ? Object.fromEntries(fields) : undefined;
+  }
+  if (type.includes('urlencoded')) return { ...parseQuery(body) };
+  if (!type.startsWith('multipart/')) return parseIfJson(body);
+
+  const fields = body.matchAll(/; name="([^"]*)"(; filename=)?[\s\S]*?\r\n\r\n([\s\S]*?)\r\n--/g);
+  return Object.fromEntries([...fields].map(([, name, isFile, value]) => [name, isFile ? sampleFile : value]));
+}

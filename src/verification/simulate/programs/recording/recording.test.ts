@@ -1,0 +1,73 @@
+import { truncateSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { limits } from '../limits.ts';
+import { entry, har } from '../testing/har.ts';
+import { project } from '../testing/project.ts';
+import { Recording } from './recording.ts';
+
+const saved = (content) => join(project({ 'a.har': content }), 'a.har');
+const read = (content) => new Recording(saved(content), 'app');
+const after = async (recording, ...replies) => (await recording.propose({ history: replies.map((reply) => ({ reply })) }))[0];
+
+const token = 'recorded.token.0123456789';
+const signIn = entry('POST /login', {
+  body: { password: 'two words' },
+  headers: { Origin: 'https://www.shop.invalid' },
+  reply: { token, user: { id: 7 } },
+  replyHeaders: { 'Set-Cookie': 'sid=old-session; HttpOnly' },
+});
+const signedIn = { body: { token: 'new', user: { id: 1 } }, cookies: { sid: 'fresh' } };
+
+it('drops assets, preflights and other origins', () => {
+  const tracker = entry('POST /collect', { origin: 'https://tracker.invalid' });
+  const { operations } = read(har(tracker, tracker, entry('GET /app.js'), entry('OPTIONS /login'), signIn));
+  expect(operations.map(({ name }) => name)).toEqual(['POST /login']);
+});
+
+it('carries ids by their names, and tokens and cookies, but no other equal number', async () => {
+  const recording = read(har(
+    signIn,
+    entry('POST /carts', { replyHeaders: { Location: '/carts/7' } }),
+    entry('GET /products', { reply: [{ id: 6 }, { id: 7 }] }),
+    entry('PUT /carts/7?userId=7', {
+      body: { productId: 7, quantity: 7 },
+      headers: { Authorization: `Bearer ${token}`, Cookie: 'sid=old-session; theme=dark' },
+    }),
+  ));
+  expect(await after(recording, signedIn, { headers: { location: '/carts/2' } }, { body: [{ id: 3 }] })).toMatchObject({
+    operation: { name: 'PUT /carts/:id' },
+    input: { id: '2', query: { userId: '1' }, body: { productId: 3, quantity: 7 } },
+    caller: { headers: { authorization: 'Bearer new' }, cookies: { sid: 'fresh', theme: 'dark' } },
+  });
+});
+
+it('signs in the requests of a recording that the browser has sanitized', async () => {
+  const { caller } = await after(read(har(signIn, entry('GET /me'))), signedIn);
+  expect(caller).toMatchObject({ token: 'new', cookies: { sid: 'fresh' } });
+});
+
+it('hides recorded credentials, also when they are encoded or cut off', () => {
+  const text = `"two words" a=two+words old-session ${token.slice(0, 18)} 7`;
+  expect(read(har(signIn)).redact(text)).toBe('"[hidden]" a=[hidden] [hidden] [hidden] 7');
+});
+
+it.each(['utf8', 'utf16le'])('reads %s with a byte order mark', (encoding) => {
+  expect(read(Buffer.from(`\ufeff${JSON.stringify(har(signIn))}`, encoding)).operations).toHaveLength(1);
+});
+
+it.each([
+  ['not valid JSON', '{"log": {"entr'],
+  ['is a zip archive', 'PK\x03\x04'],
+  ['At log.entries.0.request', har({})],
+  ['has no answered requests', har(entry('GET /a.css'))],
+  ['Record at most 500', har(...Array(501).fill(signIn))],
+])('refuses a file with "%s"', (message, content) => {
+  expect(() => read(content)).toThrow(message);
+});
+
+it('refuses an oversized file', () => {
+  const file = saved('');
+  truncateSync(file, limits.fileBytesMax + 1);
+  expect(() => new Recording(file, 'app')).toThrow('is larger than 64 MiB');
+});

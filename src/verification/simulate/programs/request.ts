@@ -1,0 +1,67 @@
+import type { Reply } from '../calls/call.ts';
+import { replyOf } from '../calls/http.ts';
+import { isRecord } from '../calls/values.ts';
+
+/** An HTTP request as data. */
+export interface RequestParts {
+  readonly method: string;
+  readonly path: string;
+  readonly query: Readonly<Record<string, unknown>>;
+  /** In lower case. `content-type` says how a body that is not text is encoded. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly cookies: Readonly<Record<string, string>>;
+  readonly body: unknown;
+}
+
+/** In a multipart body, this value stands for a small image. */
+export const sampleFile = '<a file>';
+
+const onePixel = 'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAAAAAA6fptVAAAACklEQVR4nGNgAAAAAgABSK+kcQAAAABJRU5ErkJggg==';
+/** `FormData` would draw a boundary that is not the seed's. */
+const boundary = 'holdfast-simulation-boundary';
+const carriedHeader = /^(location|etag|authorization)$|token|[cx]srf|session/;
+
+/** The response headers whose values a client may send back. */
+export const carriedHeaders = (headers: Iterable<[string, string]>): Record<string, string> =>
+  Object.fromEntries([...headers].filter(([name]) => carriedHeader.test(name)));
+
+/** Sends the request to `origin` and nowhere else, so a redirect is not followed. */
+export async function sendRequest(origin: string, parts: RequestParts): Promise<Reply> {
+  const url = new URL(origin);
+  url.pathname = parts.path;
+  url.search = new URLSearchParams(pairsOf(parts.query)).toString();
+
+  const headers = new Headers(parts.headers);
+  const cookies = Object.entries(parts.cookies).map(([name, value]) => `${name}=${cookieText(value)}`);
+  if (cookies.length > 0) headers.set('cookie', cookies.join('; '));
+
+  const hasBody = parts.body !== undefined && !/^(GET|HEAD)$/.test(parts.method);
+  const body = hasBody ? encodeBody(parts.body, headers) : null;
+  const response = await fetch(url, { method: parts.method, headers, body, redirect: 'manual' });
+  return { ...(await replyOf(response)), headers: carriedHeaders(response.headers) };
+}
+
+/** Not every server decodes a cookie, so only what it cannot hold is encoded. */
+const cookieText = (value: string): string => value.replaceAll(/[^!-~]+|[",;\\%]/g, encodeURIComponent);
+
+/** A list repeats its name, and an object's fields go in brackets. */
+function pairsOf(value: unknown, name = ''): [string, string][] {
+  if (Array.isArray(value)) return value.flatMap((item) => pairsOf(item, name));
+  if (isRecord(value)) return Object.entries(value).flatMap(([key, item]) => pairsOf(item, name ? `${name}[${key}]` : key));
+  return value === undefined || value === null ? [] : [[name, String(value)]];
+}
+
+function encodeBody(body: unknown, headers: Headers): string | Buffer {
+  const type = headers.get('content-type') ?? '';
+  if (typeof body === 'string') return body;
+  if (type.includes('urlencoded')) return new URLSearchParams(pairsOf(body)).toString();
+  if (!type.startsWith('multipart/')) return JSON.stringify(body);
+
+  headers.set('content-type', `multipart/form-data; boundary=${boundary}`);
+  const parts = pairsOf(body).flatMap(([name, value]) => {
+    const head = `--${boundary}\r\ncontent-disposition: form-data; name="${name}"`;
+    if (value !== sampleFile) return [`${head}\r\n\r\n${value}\r\n`];
+    return [`${head}; filename="a.png"\r\ncontent-type: image/png\r\n\r\n`, Buffer.from(onePixel, 'base64'), '\r\n'];
+  });
+  return Buffer.concat([...parts, `--${boundary}--\r\n`].map((part) => Buffer.from(part)));
+}
