@@ -36,7 +36,11 @@ export async function benchPrograms(): Promise<void> {
 
   const { reached, trials } = JSON.parse(output).exploration;
   const row = [requestCount, reached.length, trials, elapsedS.toFixed(0), peakMiB.toFixed(0)];
-  const table = ['| requests | operations | trials | s | peak MiB |', '|---:|---:|---:|---:|---:|', `| ${row.join(' | ')} |`];
+  const table = [
+    '| requests | operations | trials | s | peak MiB |',
+    '|---:|---:|---:|---:|---:|',
+    `| ${row.join(' | ')} |`,
+  ];
   const targets = [
     target(`within ${elapsedSMax} s`, elapsedS <= elapsedSMax, elapsedS.toFixed(0)),
     target(`under ${memoryMiBMax} MiB`, peakMiB < memoryMiBMax, peakMiB.toFixed(0)),

@@ -7,14 +7,18 @@ beforeAll(() => installLibraries('all'), 300_000);
 
 const run = (...args) =>
   new Promise((resolve) => {
-    execFile(process.execPath, [join(import.meta.dirname, 'main.ts'), ...args], (_, out, err) => resolve(out || err));
+    execFile(process.execPath, [join(import.meta.dirname, 'main.ts'), ...args], (_, out, err) =>
+      resolve(out || err),
+    );
   });
 
 it.each(Object.keys(matrix))(
   'finds the bug of %s, and passes 50 seeds of its correction alike in two processes',
   async (main) => {
     const isFaultless = matrix[main].needs.length === 0;
-    expect(await run(main, 'bug', '300')).toMatch(isFaultless ? 'without any fault: Money was' : 'fails: Money was');
+    expect(await run(main, 'bug', '300')).toMatch(
+      isFaultless ? 'without any fault: Money was' : 'fails: Money was',
+    );
 
     const [first, second] = await Promise.all([run(main, 'corrected', '50'), run(main, 'corrected', '50')]);
     expect(first).toContain('"traceHash"');

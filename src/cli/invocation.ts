@@ -39,6 +39,11 @@ export interface Invocation extends Workspace {
     readonly explore?: boolean | undefined;
     readonly replay?: string | undefined;
     readonly budget?: string | undefined;
+    readonly program?: string | undefined;
+    readonly migrate?: string | undefined;
+    readonly schema?: string | undefined;
+    readonly openapi?: string | undefined;
+    readonly requests?: string | undefined;
     readonly junit?: string | undefined;
     /** True if `--postgres` is given without a URL. */
     readonly postgres?: string | true | undefined;

@@ -38,7 +38,10 @@ class Transfers {
 
   refund({ id }) {
     return this.source.transaction(async (entities) => {
-      const receipt = await entities.findOne(Receipt, { where: { id }, lock: { mode: 'pessimistic_write' } });
+      const receipt = await entities.findOne(Receipt, {
+        where: { id },
+        lock: { mode: 'pessimistic_write' },
+      });
       if (receipt === null) return;
       await entities.increment(Account, { id: 1 }, 'balance', receipt.amount);
       await entities.decrement(Account, { id: 2 }, 'balance', receipt.amount);

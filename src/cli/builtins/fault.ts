@@ -22,6 +22,11 @@ export const faultCommands: readonly Builtin[] = [
     group: testing,
     yieldsToSystem: true,
     options: [
+      ['--program <file>', 'simulate this Node program, without a config'],
+      ['--requests <file>', "take the program's calls from this HAR recording"],
+      ['--openapi <file>', 'generate its calls from this OpenAPI document'],
+      ['--migrate <command>', 'create its tables with this command'],
+      ['--schema <file>', 'create its tables from this SQL file'],
       ['--seeds <count>', 'how many random seeds; 100 by default, and 0 only explores'],
       ['--seed <number>', 'the first seed; without --seeds, the only one'],
       ['--postgres [url]', 'run the statements on this PostgreSQL server, or that of DATABASE_URL'],

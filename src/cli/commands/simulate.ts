@@ -12,17 +12,18 @@ import {
 } from '../../verification/simulate/index.ts';
 import { exitCodes, failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
 import { showResult } from '../simulate/output.ts';
+import { programTask } from '../simulate/program.ts';
 import type { Task } from '../simulate/wire.ts';
 import { type Schedule, WorkerPool } from '../simulate/workers.ts';
 import { Progress } from '../terminal/progress.ts';
 import { interruptible } from '../up/driver/signals.ts';
 import { type Project, requireProject } from './project.ts';
 
-/** `holdfast simulate [scenario]`, which needs only the config. */
+/** `holdfast simulate [scenario]`, which needs only the config, or `--program`. */
 export const run: RunCommand = async (invocation) => {
-  const project = await requireProject(invocation);
   const schedule = scheduleOf(invocation);
-  const tasks = tasksOf(invocation, project);
+  const ofProgram = programTask(invocation);
+  const tasks = ofProgram ? [ofProgram] : tasksOf(invocation, await requireProject(invocation));
 
   return interruptible(invocation.environment, async (interrupted) => {
     const results: SuiteResult[] = [];
@@ -81,6 +82,7 @@ function tasksOf({ args: [given], options, folder, environment }: Invocation, pr
     const command = ['npx holdfast simulate', named, ...flags].filter(Boolean).join(' ');
     return {
       ...own,
+      folder: dirname(configFile),
       configFile,
       isGenerated: options.generated === true || (own.file ?? own.system) === undefined,
       postgres,
@@ -119,8 +121,9 @@ async function simulate(
   stopped: AbortSignal,
 ): Promise<SuiteResult> {
   const scenario = task.file ? String(args[0]) : `the scenario of ${task.system}`;
-  const name = task.isGenerated ? 'calls generated from the contracts' : scenario;
-  if (!options.json) out.line(`Simulating ${name} on ${task.postgres ? 'PostgreSQL' : 'SQLite'}.`);
+  const name = options.program ?? (task.isGenerated ? 'calls generated from the contracts' : scenario);
+  if (!options.json)
+    out.line(`Simulating ${name} on ${task.postgres || task.program ? 'PostgreSQL' : 'SQLite'}.`);
 
   const tally = new Tally();
   const progress = new Progress(err);

@@ -56,13 +56,14 @@ function replay({ seed, finding, exploresByDefault }: Replayed): string {
 const [task] = (await once(process, 'message')) as [Task];
 try {
   const { configFile: config, systems, file, postgres, reportFolder } = task;
-  const loaded = await loadTopology(config, { systems });
-  const own = loaded.ok
+  const loaded = config === undefined ? undefined : await loadTopology(config, { systems });
+  const own = loaded?.ok
     ? loaded.topology.systems.find(({ name }) => name === task.system)?.scenario
     : undefined;
   const source = file === undefined ? own : scenarioAt(file);
   const scenario = {
     ...(source && (await loadScenario(source))),
+    ...(task.program && { programs: { app: task.program } }),
     ...(task.isGenerated && { workload: undefined as never, invariant: undefined as never }),
   };
   const env = {

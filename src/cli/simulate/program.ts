@@ -4,7 +4,8 @@ import type { Task } from './wire.ts';
 
 const programFlags = ['program', 'migrate', 'schema', 'openapi', 'requests'] as const;
 
-const quoted = (text: string): string => (/^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);
+const quoted = (text: string): string =>
+  /^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 
 /** The task of `--program`, which needs no config. Returns undefined without that flag. */
 export function programTask({ args: [scenario], options, folder }: Invocation): Task | undefined {
@@ -12,12 +13,16 @@ export function programTask({ args: [scenario], options, folder }: Invocation): 
   const given = programFlags.filter((flag) => options[flag] !== undefined);
   if (given.length === 0) return undefined;
 
-  if (main === undefined) throw new UsageError(`--${given[0]} needs --program, the file that starts the application.`);
+  if (main === undefined)
+    throw new UsageError(`--${given[0]} needs --program, the file that starts the application.`);
   if ((scenario ?? openapi ?? requests) === undefined) {
-    throw new UsageError('Say how the program is called: --requests <file.har>, --openapi <file>, or a scenario.');
+    throw new UsageError(
+      'Say how the program is called: --requests <file.har>, --openapi <file>, or a scenario.',
+    );
   }
   // An application's DATABASE_URL may be that of production.
-  if (postgres === true) throw new UsageError('With --program, --postgres needs a URL. Without it a private server is used.');
+  if (postgres === true)
+    throw new UsageError('With --program, --postgres needs a URL. Without it a private server is used.');
 
   const command = [
     'npx holdfast simulate',

@@ -1,8 +1,12 @@
+import type { ProgramOptions } from '../../operations/scenario/index.ts';
 import type { Exploration, SeedResult } from '../../verification/simulate/index.ts';
 
 /** What a worker simulates. It is the worker's first message. */
 export interface Task {
-  readonly configFile: string;
+  readonly folder: string;
+  /** A task has either a config or a program. */
+  readonly configFile: string | undefined;
+  readonly program?: ProgramOptions | undefined;
   readonly systems: readonly string[] | undefined;
   /** The scenario is a file or that of a system. With neither, it is generated. */
   readonly file?: string | undefined;

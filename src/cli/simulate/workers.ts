@@ -1,5 +1,4 @@
 import { fork } from 'node:child_process';
-import { dirname } from 'node:path';
 import { failuresOf, simulateLimits, type Tally } from '../../verification/simulate/index.ts';
 import { limits } from '../limits.ts';
 import { type ExploreOrder, type Order, type Report, stopMessage, type Task } from './wire.ts';
@@ -78,7 +77,7 @@ export class WorkerPool {
   /** Resolves to false if PostgreSQL had no connection for the worker. */
   #runWorker(isAlone: boolean): Promise<boolean> {
     const { task, tally, stopped, onProgress } = this.#options;
-    const worker = fork(new URL('./main.ts', import.meta.url), { cwd: dirname(task.configFile) });
+    const worker = fork(new URL('./main.ts', import.meta.url), { cwd: task.folder });
     const send = (message: unknown): void => void worker.send(message as never, () => {});
     const stop = (): void => send(stopMessage);
     // After a second Ctrl-C, a worker may be in an endless loop of the user's code.

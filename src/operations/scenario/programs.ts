@@ -4,7 +4,12 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
 import { didYouMean, HoldfastError } from '../../foundation/std/index.ts';
-import { type CallFile, nodeCommandsOf, type Program, type SchemaSource } from '../../verification/simulate/index.ts';
+import {
+  type CallFile,
+  nodeCommandsOf,
+  type Program,
+  type SchemaSource,
+} from '../../verification/simulate/index.ts';
 import { type Environment, Modules } from '../../verification/virtual-node/index.ts';
 
 /** A Node program that knows nothing of Holdfast. Paths are relative to `cwd`. */

@@ -12,6 +12,7 @@ import { backgroundEnds, generatedWorkload, type IsKnown, tolerantWorkload } fro
 import { GeneratedCalls } from './generated/source.ts';
 import { limits } from './limits.ts';
 import type { OutcomeCounts } from './outcomes.ts';
+import { firstDifference } from './programs/difference.ts';
 import { Servers } from './programs/servers.ts';
 import type { Plan } from './programs.ts';
 import { publishExploration, severityOf } from './report/exploration.ts';
@@ -32,6 +33,8 @@ export interface SeedResult {
   readonly faults: readonly FaultKind[];
   readonly outcomes: OutcomeCounts;
   readonly traceHash: number;
+  /** Set if the seed was played twice, and the runs differed. */
+  readonly difference?: string | undefined;
 }
 
 /** What is to be replayed: a random seed, or a finding of the exploration with that seed. */
@@ -75,6 +78,7 @@ export class Simulation {
   readonly #migrated = new MigratedFiles();
   readonly #servers: Servers;
   #hasTestedSomething: boolean;
+  #hasCheckedRepetition = false;
 
   constructor(plan: Plan, given: Partial<Scenario>, settings: SimulationSettings) {
     this.#plan = plan;
@@ -169,7 +173,18 @@ export class Simulation {
       await this.#requireSuccess(seed, played);
 
     const faults = world.faults.map(({ kind }) => kind);
-    return { seed, virtualMs: world.nowMs, faults, outcomes: outcomes.counts, traceHash: world.traceHash };
+    const { nowMs: virtualMs, traceHash } = world;
+    const difference = await this.#checkRepetition(world);
+    return { seed, virtualMs, faults, outcomes: outcomes.counts, traceHash, difference };
+  }
+
+  /** A program may depend on something that is not simulated, so its first seed is played twice. */
+  async #checkRepetition(world: World): Promise<string | undefined> {
+    if (this.#hasCheckedRepetition || !this.#plan.programs.some(({ standalone }) => standalone))
+      return undefined;
+    this.#hasCheckedRepetition = true;
+    const { run } = await this.#play(world.universe.seed);
+    return firstDifference(world, run.world, this.#source?.redact);
   }
 
   #newRun(world: World, migrates = false): Run {
@@ -227,10 +242,12 @@ export class Simulation {
   }
 
   async #explain(seed: number, full: Played): Promise<SimulationFailure> {
-    if ((await this.#play(seed)).failure === undefined) {
+    const again = await this.#play(seed);
+    if (again.failure === undefined) {
+      const difference = firstDifference(full.run.world, again.run.world, this.#source?.redact) ?? '';
       const why =
         'It did not repeat. Some state probably outlives a run, such as a variable of a shared module.';
-      return this.#report(seed, full, why);
+      return this.#report(seed, full, `${why} ${difference}`.trim());
     }
     return this.#report(seed, await reduceFaults(full, (keys) => this.#play(seed, keys)));
   }

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '../../..');
 const guide = readFileSync(join(root, 'docs/guides/existing-application.md'), 'utf8');
-const blocks = (language) => [...guide.matchAll(new RegExp(`\`{3}${language}\n(.*?)\`{3}`, 'gs'))].map(([, text]) => text);
+const blocks = (language) =>
+  [...guide.matchAll(new RegExp(`\`{3}${language}\n(.*?)\`{3}`, 'gs'))].map(([, text]) => text);
 
 export const guideArguments = blocks('sh')[1].trim().split(' ').slice(2);
 export const guideReport = blocks('text')[0];
@@ -14,12 +15,20 @@ export function writeGiftCards(folder, origin = 'http://cards.invalid') {
   const [server, correction] = blocks('js');
   const json = (value) => ({ mimeType: 'application/json', text: JSON.stringify(value) });
   const entry = (path, body, reply) => ({
-    request: { method: 'POST', url: origin + path, headers: [{ name: 'X-Api-Key', value: recordedKey }], postData: json(body) },
+    request: {
+      method: 'POST',
+      url: origin + path,
+      headers: [{ name: 'X-Api-Key', value: recordedKey }],
+      postData: json(body),
+    },
     response: { status: 200, content: json(reply) },
   });
   const entries = [entry('/cards', {}, { id: 57 }), entry('/cards/57/payments', { cents: 3_000 })];
 
-  const schema = { required: ['cents'], properties: { cents: { type: 'integer', minimum: 1, example: 3_000 } } };
+  const schema = {
+    required: ['cents'],
+    properties: { cents: { type: 'integer', minimum: 1, example: 3_000 } },
+  };
   const paths = {
     '/cards': { post: {} },
     '/cards/{id}/payments': { post: { requestBody: { content: { 'application/json': { schema } } } } },
@@ -33,7 +42,12 @@ export function writeGiftCards(folder, origin = 'http://cards.invalid') {
   };
 
   mkdirSync(join(folder, 'node_modules'), { recursive: true });
-  for (const name of ['express', 'pg']) symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
+  for (const name of ['express', 'pg'])
+    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  return () => writeFileSync(join(folder, 'server.js'), server.replace(/.*SELECT.*\n.*\n/, () => correction));
+  return () =>
+    writeFileSync(
+      join(folder, 'server.js'),
+      server.replace(/.*SELECT.*\n.*\n/, () => correction),
+    );
 }

@@ -18,7 +18,11 @@ async function withDecoys(files) {
   };
   await listen(join(folder, '.s.PGSQL.5432'));
   const [port, mailPort] = [await listen(0, '127.0.0.1'), await listen(0, '127.0.0.1')];
-  const variables = [`DB_PORT=${port}`, `MAIL_PORT=${mailPort}`, `DATABASE_URL=postgres://a@127.0.0.1:${port}/real`];
+  const variables = [
+    `DB_PORT=${port}`,
+    `MAIL_PORT=${mailPort}`,
+    `DATABASE_URL=postgres://a@127.0.0.1:${port}/real`,
+  ];
   writeFileSync(join(folder, '.env'), variables.join('\n'));
   return { folder, connections };
 }
@@ -70,16 +74,22 @@ it('intercepts a migration in Node where there are no namespaces', async () => {
   expect(connections).toEqual([]);
 }, 120_000);
 
-it.each(['sh native.sh', 'node parent.js'])('refuses `%s` where there are no namespaces', async (migrate) => {
-  const { folder, connections } = await withDecoys({
-    ...files,
-    'native.sh': 'psql -h 127.0.0.1 -p "$DB_PORT" -c ""',
-    'parent.js': "try { require('child_process').execSync('sh native.sh'); } catch {}",
-  });
-  const program = { migrate, env: withoutNamespaces(folder) };
-  await expect(responsesOf(folder, { program })).rejects.toThrow(/cannot be kept from .* SQL file with --schema/);
-  expect(connections).toEqual([]);
-}, 120_000);
+it.each(['sh native.sh', 'node parent.js'])(
+  'refuses `%s` where there are no namespaces',
+  async (migrate) => {
+    const { folder, connections } = await withDecoys({
+      ...files,
+      'native.sh': 'psql -h 127.0.0.1 -p "$DB_PORT" -c ""',
+      'parent.js': "try { require('child_process').execSync('sh native.sh'); } catch {}",
+    });
+    const program = { migrate, env: withoutNamespaces(folder) };
+    await expect(responsesOf(folder, { program })).rejects.toThrow(
+      /cannot be kept from .* SQL file with --schema/,
+    );
+    expect(connections).toEqual([]);
+  },
+  120_000,
+);
 
 it('keeps SQL within its database', () => {
   expect(confineSql('DROP DATABASE IF EXISTS "real";', false)).not.toContain('real');
@@ -88,5 +98,6 @@ it('keeps SQL within its database', () => {
     expect(confineSql(sql, true)).toBe(sql);
   }
   expect(() => confineSql("SELECT dblink_exec('a', 'b')", true)).toThrow('reaches outside PostgreSQL');
-  for (const sql of ['ALTER TABLE users DROP role', "SELECT 'drop database a'"]) expect(confineSql(sql, false)).toBe(sql);
+  for (const sql of ['ALTER TABLE users DROP role', "SELECT 'drop database a'"])
+    expect(confineSql(sql, false)).toBe(sql);
 });

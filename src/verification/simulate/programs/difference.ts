@@ -10,9 +10,15 @@ function describe(event: StoryEvent | undefined, redact: (text: string) => strin
 }
 
 /** Says where two runs of one seed part. Returns undefined if they are the same. */
-export function firstDifference(one: World, other: World, redact = (text: string): string => text): string | undefined {
+export function firstDifference(
+  one: World,
+  other: World,
+  redact = (text: string): string => text,
+): string | undefined {
   if (one.traceHash === other.traceHash) return undefined;
-  const [first = [], second = []] = [one, other].map(({ story }) => story.filter(({ type }) => type !== 'note'));
+  const [first = [], second = []] = [one, other].map(({ story }) =>
+    story.filter(({ type }) => type !== 'note'),
+  );
 
   for (let index = 0; index < Math.max(first.length, second.length); index++) {
     const before = describe(first[index], redact);
@@ -21,7 +27,8 @@ export function firstDifference(one: World, other: World, redact = (text: string
 
     let offset = 0;
     while (before[offset] === after[offset]) offset += 1;
-    const excerpt = (text: string): string => text.slice(Math.max(0, offset - contextLength), offset + contextLength);
+    const excerpt = (text: string): string =>
+      text.slice(Math.max(0, offset - contextLength), offset + contextLength);
     const { from, type } = (first[index] ?? second[index]) as StoryEvent;
     return `The first difference is in a ${type} of ${from}:\n  ${excerpt(before)}\n  ${excerpt(after)}`;
   }

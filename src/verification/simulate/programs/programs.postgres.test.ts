@@ -34,18 +34,22 @@ it('sends what a program writes to a scratch folder, which each seed finds empty
       fs.appendFileSync('data/kept', ' and more');
       await fs.promises.unlink(__dirname + '/data/removed');
       await fs.promises.mkdir('data/a/b', { recursive: true });
-      await require('stream/promises').pipeline(fs.createReadStream('data/kept'), fs.createWriteStream('copy'));
+      await require('stream').promises
+        .pipeline(fs.createReadStream('data/kept'), fs.createWriteStream('copy'));
       fs.renameSync('copy', 'data/a/b/moved');
       const handle = await fs.promises.open('data/a/b/moved');
       return [await handle.readFile('utf8'), fs.readdirSync('data')];`),
   });
   const seen = await responsesOf(folder, { postgres, seeds: 2 });
   expect(seen.slice(-2)).toEqual(Array(2).fill(['real and more', ['a', 'kept']]));
-  expect(['kept', 'removed'].map((name) => readFileSync(join(folder, 'data', name), 'utf8'))).toEqual(['real', 'real']);
+  expect(['kept', 'removed'].map((name) => readFileSync(join(folder, 'data', name), 'utf8'))).toEqual([
+    'real',
+    'real',
+  ]);
   expect(existsSync(join(folder, 'data/a'))).toBe(false);
 });
 
-it('puts defaults and triggers of a dump on virtual time and seeded UUIDs, and delivers notifications', async () => {
+it('virtualizes time and UUIDs in the defaults and triggers of a dump, and notifies', async () => {
   const folder = project({
     'dump.sql': String.raw`\restrict abc
       CREATE TABLE t (id uuid DEFAULT gen_random_uuid(), at timestamptz DEFAULT CURRENT_TIMESTAMP, note text);
@@ -70,7 +74,12 @@ it('puts defaults and triggers of a dump on virtual time and seeded UUIDs, and d
   });
   const options = { postgres, program: { schema: 'dump.sql' } };
   const [first, second] = (await responsesOf(folder, { ...options, seeds: 2 })).slice(-2);
-  expect(first).toMatchObject({ ageS: 0, year: '2030', note: "now(); it's text", column_default: 'CURRENT_TIMESTAMP' });
+  expect(first).toMatchObject({
+    ageS: 0,
+    year: '2030',
+    note: "now(); it's text",
+    column_default: 'CURRENT_TIMESTAMP',
+  });
   expect(second.id).not.toBe(first.id);
   expect((await responsesOf(folder, { ...options, seed: 2 }))[0]).toEqual(second);
 });
@@ -80,7 +89,8 @@ it("simulates a config's command that starts Node, which others find in the regi
     'package.json': { scripts: { start: 'GREETING=hi node -r ./first.js main loud' } },
     'first.js': "global.name = 'Ada';",
     'main.js': responding('return [process.env.GREETING, name, process.argv[2]];'),
-    'holdfast.config.mts': "export default { gateway: false, services: { legacy: { command: 'npm start' } } };",
+    'holdfast.config.mts':
+      "export default { gateway: false, services: { legacy: { command: 'npm start' } } };",
   });
   await simulate({
     config: join(folder, 'holdfast.config.mts'),
@@ -92,8 +102,26 @@ it("simulates a config's command that starts Node, which others find in the regi
   });
 });
 
+it('warns of a run that does not repeat, with the first difference', async () => {
+  let runs = 0;
+  const { warnings } = await simulate({
+    programs: { app: { main: 'main.js', cwd: project({ 'main.js': responding('return 1;') }) } },
+    postgres,
+    seeds: 1,
+    faults: [],
+    workload: ({ address }) => fetch(`${address('app')}/run/${++runs}`),
+    invariant() {},
+  });
+  expect(warnings).toEqual([
+    expect.stringMatching(/^Seed 1 did not repeat.*\n.*GET .run.1 .*\n.*GET .run.2 /),
+  ]);
+});
+
 it.each([
-  ["console.error('SECRET is not set'); process.exit(3);", /cannot start: it exited with code 3.*\n.*SECRET is not/],
+  [
+    "console.error('SECRET is not set'); process.exit(3);",
+    /cannot start: it exited with code 3.*\n.*SECRET is not/,
+  ],
   ["\nrequire('net').connect(3306, 'mysql.invalid');", /main.js:2:\d+: it connected to mysql.invalid:3306/],
   ["require('child_process').exec('true');", /main.js:1:\d+: it started a process/],
   ["require('./driver.node');", /main.js:1:\d+: it loaded driver.node, an addon that opens connections/],

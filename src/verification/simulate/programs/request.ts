@@ -16,7 +16,8 @@ export interface RequestParts {
 /** In a multipart body, this value stands for a small image. */
 export const sampleFile = '<a file>';
 
-const onePixel = 'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAAAAAA6fptVAAAACklEQVR4nGNgAAAAAgABSK+kcQAAAABJRU5ErkJggg==';
+const onePixel =
+  'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAAAAAA6fptVAAAACklEQVR4nGNgAAAAAgABSK+kcQAAAABJRU5ErkJggg==';
 /** `FormData` would draw a boundary that is not the seed's. */
 const boundary = 'holdfast-simulation-boundary';
 const carriedHeader = /^(location|etag|authorization)$|token|[cx]srf|session/;
@@ -47,7 +48,8 @@ const cookieText = (value: string): string => value.replaceAll(/[^!-~]+|[",;\\%]
 /** A list repeats its name, and an object's fields go in brackets. */
 function pairsOf(value: unknown, name = ''): [string, string][] {
   if (Array.isArray(value)) return value.flatMap((item) => pairsOf(item, name));
-  if (isRecord(value)) return Object.entries(value).flatMap(([key, item]) => pairsOf(item, name ? `${name}[${key}]` : key));
+  if (isRecord(value))
+    return Object.entries(value).flatMap(([key, item]) => pairsOf(item, name ? `${name}[${key}]` : key));
   return value === undefined || value === null ? [] : [[name, String(value)]];
 }
 
@@ -61,7 +63,11 @@ function encodeBody(body: unknown, headers: Headers): string | Buffer {
   const parts = pairsOf(body).flatMap(([name, value]) => {
     const head = `--${boundary}\r\ncontent-disposition: form-data; name="${name}"`;
     if (value !== sampleFile) return [`${head}\r\n\r\n${value}\r\n`];
-    return [`${head}; filename="a.png"\r\ncontent-type: image/png\r\n\r\n`, Buffer.from(onePixel, 'base64'), '\r\n'];
+    return [
+      `${head}; filename="a.png"\r\ncontent-type: image/png\r\n\r\n`,
+      Buffer.from(onePixel, 'base64'),
+      '\r\n',
+    ];
   });
   return Buffer.concat([...parts, `--${boundary}--\r\n`].map((part) => Buffer.from(part)));
 }

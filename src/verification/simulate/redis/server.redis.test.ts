@@ -21,21 +21,32 @@ async function withClients(use, RESP = 3) {
   return seen;
 }
 
-it.each([2, 3])('expires keys on virtual time, also in scripts and transactions, in RESP %i', async (RESP) => {
-  const seen = await withClients(async (redis) => {
-    await redis.set('plain', 'é', { PX: 1_500 });
-    await redis.multi().hSet('hash', 'a', 1).expire('hash', 3).exec();
-    const sha = await redis.scriptLoad("redis.call('setex', KEYS[1], ARGV[#ARGV], 1) return redis.call('time')");
-    const [nowS] = await redis.evalSha(sha, { keys: ['scripted'], arguments: ['5'] });
-    const early = [await redis.get('plain'), await redis.set('plain', 'b', { NX: true })];
+it.each([2, 3])(
+  'expires keys on virtual time, also in scripts and transactions, in RESP %i',
+  async (RESP) => {
+    const seen = await withClients(async (redis) => {
+      await redis.set('plain', 'é', { PX: 1_500 });
+      await redis.multi().hSet('hash', 'a', 1).expire('hash', 3).exec();
+      const sha = await redis.scriptLoad(
+        "redis.call('setex', KEYS[1], ARGV[#ARGV], 1) return redis.call('time')",
+      );
+      const [nowS] = await redis.evalSha(sha, { keys: ['scripted'], arguments: ['5'] });
+      const early = [await redis.get('plain'), await redis.set('plain', 'b', { NX: true })];
 
-    await setTimeout(2_000);
-    const later = [await redis.keys('*'), await redis.ttl('scripted')];
-    await setTimeout(4_000);
-    return [new Date(nowS * 1_000).getUTCFullYear(), early, later, await redis.keys('*'), await redis.incr('n')];
-  }, RESP);
-  expect(seen).toEqual(Array(2).fill([2030, ['é', null], [['hash', 'scripted'], 3], [], 1]));
-});
+      await setTimeout(2_000);
+      const later = [await redis.keys('*'), await redis.ttl('scripted')];
+      await setTimeout(4_000);
+      return [
+        new Date(nowS * 1_000).getUTCFullYear(),
+        early,
+        later,
+        await redis.keys('*'),
+        await redis.incr('n'),
+      ];
+    }, RESP);
+    expect(seen).toEqual(Array(2).fill([2030, ['é', null], [['hash', 'scripted'], 3], [], 1]));
+  },
+);
 
 it.each([2, 3])('blocks on virtual time, and delivers published messages, in RESP %i', async (RESP) => {
   const [seen] = await withClients(async (a, b) => {
@@ -44,17 +55,27 @@ it.each([2, 3])('blocks on virtual time, and delivers published messages, in RES
       void setTimeout(1_000).then(meanwhile);
       return [await waiting, Math.round((Date.now() - startMs) / 1_000)];
     };
-    const entry = () => a.xRead({ key: 's', id: '$' }, { BLOCK: 0 }).then((all) => JSON.stringify(all).includes('new'));
+    const entry = () =>
+      a.xRead({ key: 's', id: '$' }, { BLOCK: 0 }).then((all) => JSON.stringify(all).includes('new'));
     return [
       await timed(a.blPop('list', 2)),
       await timed(a.blPop('list', 0), () => b.rPush('list', 'x')),
       await timed(entry(), () => b.xAdd('s', '*', { is: 'new' })),
-      await timed(new Promise((resolve) => a.pSubscribe(['n*', 'm*'], resolve)), () => b.publish('news', 'hi')),
+      await timed(new Promise((resolve) => a.pSubscribe(['n*', 'm*'], resolve)), () =>
+        b.publish('news', 'hi'),
+      ),
     ];
   }, RESP);
-  expect(seen).toEqual([[null, 2], [{ key: 'list', element: 'x' }, 1], [true, 1], ['hi', 1]]);
+  expect(seen).toEqual([
+    [null, 2],
+    [{ key: 'list', element: 'x' }, 1],
+    [true, 1],
+    ['hi', 1],
+  ]);
 });
 
 it('refuses a command that takes the server out of the simulation', async () => {
-  await expect(withClients((redis) => redis.sendCommand(['REPLICAOF', 'NO', 'ONE']))).rejects.toThrow('sent REPLICAOF to Redis');
+  await expect(withClients((redis) => redis.sendCommand(['REPLICAOF', 'NO', 'ONE']))).rejects.toThrow(
+    'sent REPLICAOF to Redis',
+  );
 });

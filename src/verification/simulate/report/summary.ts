@@ -28,8 +28,10 @@ export class Tally {
   readonly #outcomes: OutcomeCounts = {};
   #virtualMs = 0;
   #traceHash = 0;
+  #unrepeated: string | undefined;
 
-  add({ seed, virtualMs, faults, outcomes, traceHash }: SeedResult): void {
+  add({ seed, virtualMs, faults, outcomes, traceHash, difference }: SeedResult): void {
+    this.#unrepeated ??= difference && `Seed ${seed} did not repeat, so a replay may differ. ${difference}`;
     this.seeds += 1;
     this.#virtualMs += Math.round(virtualMs);
     this.#traceHash = (this.#traceHash + crc32(`${seed} ${traceHash}`)) >>> 0;
@@ -44,7 +46,8 @@ export class Tally {
     const warnings = Object.entries(this.#outcomes)
       .filter(([operation, counts]) => counts.ok === undefined && !explored.has(operation))
       .map(([operation, counts]) => `${operation} never succeeded: ${listOf(counts)}.`)
-      .sort();
+      .sort()
+      .concat(this.#unrepeated ?? []);
     const traceHash = this.#traceHash.toString(16).padStart(8, '0');
     return {
       seeds: this.seeds,

@@ -4,8 +4,23 @@ import { expect, it } from 'vitest';
 import { defineService } from '../../../application/service/index.ts';
 import { simulate } from '../../../operations/scenario/index.ts';
 
-const message = ['Subject: =?UTF-8?Q?Caf=C3=A9?=', 'Content-Transfer-Encoding: quoted-printable', '', '..a=3Db', '.'];
-const dialogue = ['EHLO a', 'AUTH LOGIN', 'YQ==', 'Yg==', 'MAIL FROM:<a@x>', 'RCPT TO:<b@x>', 'RCPT TO:<c@x>', 'DATA'];
+const message = [
+  'Subject: =?UTF-8?Q?Caf=C3=A9?=',
+  'Content-Transfer-Encoding: quoted-printable',
+  '',
+  '..a=3Db',
+  '.',
+];
+const dialogue = [
+  'EHLO a',
+  'AUTH LOGIN',
+  'YQ==',
+  'Yg==',
+  'MAIL FROM:<a@x>',
+  'RCPT TO:<b@x>',
+  'RCPT TO:<c@x>',
+  'DATA',
+];
 
 async function send() {
   const socket = connect(465, 'mail.invalid');
@@ -37,6 +52,11 @@ it("accepts a service's mail, and gives it to the scenario decoded", async () =>
 
 it('refuses some mails, and loses the response to others', async () => {
   const counts = new Set();
-  await simulate({ ...options, seeds: 40, faults: ['external'], invariant: ({ mails }) => counts.add(mails().length) });
+  await simulate({
+    ...options,
+    seeds: 40,
+    faults: ['external'],
+    invariant: ({ mails }) => counts.add(mails().length),
+  });
   expect(counts).toEqual(new Set([0, 1, 2]));
 });

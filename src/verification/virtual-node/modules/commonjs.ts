@@ -60,7 +60,10 @@ class ScriptModule {
 /** The scripts and JSON files of one thread. */
 export class Scripts {
   readonly api: ModuleApi;
-  readonly nodePath = (process.env.NODE_PATH ?? '').split(delimiter).filter(Boolean).map((each) => resolvePath(each));
+  readonly nodePath = (process.env.NODE_PATH ?? '')
+    .split(delimiter)
+    .filter(Boolean)
+    .map((each) => resolvePath(each));
   readonly #host: ScriptHost;
   #main: ScriptModule | undefined;
 

@@ -144,7 +144,9 @@ export class Modules {
       this.#import(importedId(String(specifier), file));
     // Libraries hide `import()` from compilers in the text of a function.
     const evaluate = (code: string): unknown =>
-      new Function(names.import, `return ${code.replaceAll(/\bimport\(/g, () => `${names.import}(`)}`)(load);
+      new Function(names.import, `return ${code.replaceAll(/\bimport\(/g, () => `${names.import}(`)}`)(
+        load,
+      );
     function makeFunction(...parts: string[]): unknown {
       return evaluate(String(new Function(...parts)));
     }

@@ -23,7 +23,8 @@ export interface SchemaSource {
 
 /** pg_dump writes these for psql, and for roles and settings that this server may not have. */
 const psqlCommand = /^\\(restrict|unrestrict|connect|c) .*/gm;
-const notForThisServer = /^(ALTER .* OWNER TO|GRANT|REVOKE|ALTER DEFAULT PRIVILEGES|SET \w+_timeout) .*;$/gm;
+const notForThisServer =
+  /^(ALTER .* OWNER TO|GRANT|REVOKE|ALTER DEFAULT PRIVILEGES|SET \w+_timeout) .*;$/gm;
 const copyBlock = /^(COPY .* FROM stdin;)\r?\n([\s\S]*?)^\\\.\r?$/gm;
 const copyData = 'd';
 const copyDone = 'c';

@@ -18,7 +18,8 @@ export class OpenApiDocument {
   constructor(file: string) {
     this.#file = file;
     this.root = Object(this.#load(file));
-    if (this.root.swagger !== undefined) refuseFile(file, 'is Swagger 2. Convert it to OpenAPI 3.0 or 3.1.');
+    if (this.root.swagger !== undefined)
+      refuseFile(file, 'is Swagger 2. Convert it to OpenAPI 3.0 or 3.1.');
     if (!/^3\b/.test(String(this.root.openapi))) {
       refuseFile(file, 'is not an OpenAPI 3.0 or 3.1 document: it has no such `openapi` field.');
     }
@@ -28,7 +29,8 @@ export class OpenApiDocument {
   part(given: unknown): Part {
     let part = given;
     for (let count = 0; isRecord(part) && typeof part.$ref === 'string'; count++) {
-      if (count > limits.nestingMax) refuseFile(this.#file, `has a $ref that leads to itself: ${part.$ref}`);
+      if (count > limits.nestingMax)
+        refuseFile(this.#file, `has a $ref that leads to itself: ${part.$ref}`);
       part = this.#target(part.$ref, this.#homes.get(part) ?? this.#file);
     }
     return isRecord(part) ? part : {};
@@ -40,7 +42,10 @@ export class OpenApiDocument {
 
   #target(reference: string, home: string): unknown {
     if (/^([a-z][\w+.-]*:|[\\/]{2})/i.test(reference)) {
-      refuseFile(home, `has the remote $ref ${reference}, which is never fetched. Bundle the document first.`);
+      refuseFile(
+        home,
+        `has the remote $ref ${reference}, which is never fetched. Bundle the document first.`,
+      );
     }
 
     const [path = '', pointer = ''] = reference.split('#');
@@ -57,7 +62,8 @@ export class OpenApiDocument {
     const content = parseText(file, readInputFile(file));
     const mark = (value: unknown, depth: number): void => {
       if (typeof value !== 'object' || value === null || this.#homes.has(value)) return;
-      if (depth > limits.nestingMax) refuseFile(file, `is nested more than ${limits.nestingMax} levels deep.`);
+      if (depth > limits.nestingMax)
+        refuseFile(file, `is nested more than ${limits.nestingMax} levels deep.`);
       this.#homes.set(value, file);
       for (const item of Object.values(value)) mark(item, depth + 1);
     };

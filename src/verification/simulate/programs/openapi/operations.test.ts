@@ -8,7 +8,8 @@ import { valueFor } from '../../generated/schema-values.ts';
 import { project } from '../testing/project.ts';
 import { readOpenApi } from './operations.ts';
 
-const read = (content, others) => readOpenApi(join(project({ 'api.yaml': content, ...others }), 'api.yaml'), 'app');
+const read = (content, others) =>
+  readOpenApi(join(project({ 'api.yaml': content, ...others }), 'api.yaml'), 'app');
 
 const document = `
 openapi: 3.0.3

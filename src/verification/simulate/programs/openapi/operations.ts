@@ -28,16 +28,22 @@ export function readOpenApi(file: string, service: string): DescribedOperation[]
 
   const operations = Object.entries(document.part(root.paths)).flatMap(([path, given]) => {
     const item = path.startsWith('/') ? document.part(given) : {};
-    return methods.filter((method) => isRecord(item[method])).map((method) => {
-      const own = document.part(item[method]);
-      const operation = {
-        ...own,
-        security: own.security ?? root.security,
-        parameters: [...document.parts(item.parameters), ...document.parts(own.parameters)],
-      };
-      const [server] = document.parts(own.servers ?? item.servers ?? root.servers);
-      return describe(document, schemas, operation, { service, method: method.toUpperCase(), path: basePathOf(server) + path });
-    });
+    return methods
+      .filter((method) => isRecord(item[method]))
+      .map((method) => {
+        const own = document.part(item[method]);
+        const operation = {
+          ...own,
+          security: own.security ?? root.security,
+          parameters: [...document.parts(item.parameters), ...document.parts(own.parameters)],
+        };
+        const [server] = document.parts(own.servers ?? item.servers ?? root.servers);
+        return describe(document, schemas, operation, {
+          service,
+          method: method.toUpperCase(),
+          path: basePathOf(server) + path,
+        });
+      });
   });
   if (operations.length === 0) refuseFile(file, 'has no operations under `paths`.');
   return operations;
@@ -61,16 +67,26 @@ function describe(
   const listed = [...implied, ...document.parts(operation.parameters)];
   const parameters = [...new Map(listed.map((each) => [`${each.in} ${each.name}`, each])).values()];
   const isSent = ({ name, required }: Part): boolean =>
-    !/^(authorization|accept|content-type)$/i.test(String(name)) && (required === true || /idempot/i.test(String(name)));
+    !/^(authorization|accept|content-type)$/i.test(String(name)) &&
+    (required === true || /idempot/i.test(String(name)));
 
   const content = document.part(document.part(operation.requestBody).content);
-  const contentType = preferredTypes.flatMap((type) => Object.keys(content).filter((each) => type.test(each)))[0];
-  const body = contentType === undefined ? [] : [{ ...document.part(content[contentType]), name: 'body', required: true }];
+  const contentType = preferredTypes.flatMap((type) =>
+    Object.keys(content).filter((each) => type.test(each)),
+  )[0];
+  const body =
+    contentType === undefined
+      ? []
+      : [{ ...document.part(content[contentType]), name: 'body', required: true }];
 
   const objectOf = (fields: readonly Part[]): JsonSchema => ({
     type: 'object',
-    properties: Object.fromEntries(fields.map((field) => [field.name, fieldSchema(document, schemas, field)])),
-    required: fields.filter((field) => field.required || field.in === 'path').map(({ name }) => String(name)),
+    properties: Object.fromEntries(
+      fields.map((field) => [field.name, fieldSchema(document, schemas, field)]),
+    ),
+    required: fields
+      .filter((field) => field.required || field.in === 'path')
+      .map(({ name }) => String(name)),
     $defs: schemas.$defs,
   });
   const headers = parameters.filter((each) => each.in === 'header' && isSent(each));
@@ -96,7 +112,9 @@ function describe(
 /** Many documents do not say which operations need a token, so one is offered wherever it may help. */
 function authOf(name: string, requirements: readonly string[][]): DescribedOperation['auth'] {
   if (/^POST .*((sign|log).?(in|up)|register)$/i.test(name)) return 'none';
-  return requirements.length > 0 && requirements.every((names) => names.length > 0) ? 'required' : 'optional';
+  return requirements.length > 0 && requirements.every((names) => names.length > 0)
+    ? 'required'
+    : 'optional';
 }
 
 function fieldSchema(document: OpenApiDocument, schemas: RequestSchemas, field: Part): JsonSchema {
@@ -108,7 +126,9 @@ function fieldSchema(document: OpenApiDocument, schemas: RequestSchemas, field: 
 function requestOf({ method, path, parameters, contentType, scheme }: Route, call: Call): RequestParts {
   const input = Object(call.input);
   const query: Record<string, unknown> = {};
-  for (const { name, style = 'form', explode = style === 'form' } of parameters.filter((each) => each.in === 'query')) {
+  for (const { name, style = 'form', explode = style === 'form' } of parameters.filter(
+    (each) => each.in === 'query',
+  )) {
     const value = input[String(name)];
     const separator = { spaceDelimited: ' ', pipeDelimited: '|' }[String(style)] ?? ',';
     if (isRecord(value) && style === 'form') Object.assign(query, value);
@@ -116,7 +136,10 @@ function requestOf({ method, path, parameters, contentType, scheme }: Route, cal
   }
 
   const { token, headers: ownHeaders, cookies: ownCookies } = call.caller ?? {};
-  const headers = { ...(contentType && { 'content-type': contentType }), ...call.headers } as Record<string, string>;
+  const headers = { ...(contentType && { 'content-type': contentType }), ...call.headers } as Record<
+    string,
+    string
+  >;
   const cookies = { ...ownCookies };
   if (token !== undefined) {
     const name = String(scheme.name);

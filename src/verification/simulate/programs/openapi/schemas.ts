@@ -39,7 +39,8 @@ export class RequestSchemas {
     const parts = [...(isExtension ? bases.map(withoutChoice) : bases), own];
 
     const merged = Object.assign({}, ...parts);
-    if (merged.properties) merged.properties = Object.assign({}, ...parts.map(({ properties }) => properties));
+    if (merged.properties)
+      merged.properties = Object.assign({}, ...parts.map(({ properties }) => properties));
     merged.required = parts.flatMap(({ required }) => (Array.isArray(required) ? required : []));
     return merged;
   }
@@ -64,9 +65,12 @@ export class RequestSchemas {
     }
 
     if (schema.items !== undefined) plain.items = this.convert(schema.items);
-    if (schema.prefixItems !== undefined) plain.prefixItems = document.parts(schema.prefixItems).map((each) => this.convert(each));
+    if (schema.prefixItems !== undefined)
+      plain.prefixItems = document.parts(schema.prefixItems).map((each) => this.convert(each));
     if (schema.properties !== undefined) {
-      const writable = Object.entries(Object(schema.properties)).filter(([, each]) => !document.part(each).readOnly);
+      const writable = Object.entries(Object(schema.properties)).filter(
+        ([, each]) => !document.part(each).readOnly,
+      );
       plain.properties = Object.fromEntries(writable.map(([name, each]) => [name, this.convert(each)]));
     }
     return plain;

@@ -22,7 +22,13 @@ const Pairs = z.array(z.object({ name: z.string(), value: text, fileName: text }
 const Content = z.object({ mimeType: text, text, encoding: text, params: Pairs, _file: text }).nullish();
 const Entry = z.object({
   _resourceType: text,
-  request: z.object({ method: z.string(), url: z.string(), headers: Pairs, cookies: Pairs, postData: Content }),
+  request: z.object({
+    method: z.string(),
+    url: z.string(),
+    headers: Pairs,
+    cookies: Pairs,
+    postData: Content,
+  }),
   response: z.object({ status: z.number(), headers: Pairs, cookies: Pairs, content: Content }),
 });
 const Har = z.object({ log: z.object({ entries: z.array(Entry) }) });
@@ -33,10 +39,8 @@ const assetPath = /\.([cm]?[jt]sx?|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2
 const assetType = /^(image|font|audio|video)\b|script|css|stylesheet|manifest|event-?s|websocket/;
 const toolPath = /^\/(socket\.io|sockjs-node|@vite|_next|__)/;
 /** These describe the recorded connection or the browser's cache. */
-const droppedHeader = new RegExp(
-  '^(:|sec-|proxy-|if-none-match|if-modified-since)|' +
-    '^(host|connection|keep-alive|cookie|content-length|accept-encoding|transfer-encoding|te|expect|upgrade)$',
-);
+const transportHeader = /^(:.*|host|connection|keep-alive|content-length|\w+-encoding|te|expect|upgrade)$/;
+const browserHeader = /^(sec-|proxy-|if-none-match|if-modified-since|cookie$)/;
 const localHost = /^(localhost|127\.|\[::1\])|\.(localhost|local|test)$/;
 
 /** Returns the requests to the application, without assets and other origins. */
@@ -45,29 +49,39 @@ export function readHar(file: string): Exchange[] {
   const origin = applicationOrigin(calls);
   const own = calls.filter(({ request }) => new URL(request.url).origin === origin);
 
-  if (own.length === 0) refuseFile(file, 'has no answered requests, apart from assets. Record some use of the application.');
+  if (own.length === 0)
+    refuseFile(file, 'has no answered requests, apart from assets. Record some use of the application.');
   if (own.length > limits.recordedRequestsMax) {
-    refuseFile(file, `has ${own.length} requests to ${origin}. Record at most ${limits.recordedRequestsMax}.`);
+    refuseFile(
+      file,
+      `has ${own.length} requests to ${origin}. Record at most ${limits.recordedRequestsMax}.`,
+    );
   }
   return own.map((entry) => exchangeOf(entry, dirname(file)));
 }
 
 function parseEntries(file: string): Entry[] {
   const source = readInputFile(file);
-  if (source.startsWith('PK')) refuseFile(file, 'is a zip archive. Unpack it, and name the .har file in it.');
+  if (source.startsWith('PK'))
+    refuseFile(file, 'is a zip archive. Unpack it, and name the .har file in it.');
 
   // The parser's own message would quote the file, which has credentials in it.
   const json = parseIfJson(source);
-  if (typeof json === 'string') refuseFile(file, 'is not a HAR file: it is not valid JSON. Save the recording again.');
+  if (typeof json === 'string')
+    refuseFile(file, 'is not a HAR file: it is not valid JSON. Save the recording again.');
 
   const { data, error } = Har.safeParse(json);
   const [issue] = error?.issues ?? [];
-  return data?.log.entries ?? refuseFile(file, `is not a HAR file. At ${issue?.path.join('.') || 'the top'}: ${issue?.message}.`);
+  return (
+    data?.log.entries ??
+    refuseFile(file, `is not a HAR file. At ${issue?.path.join('.') || 'the top'}: ${issue?.message}.`)
+  );
 }
 
 function isCall({ request, response, _resourceType }: Entry): boolean {
   const url = URL.parse(request.url);
-  if (!url?.protocol.startsWith('http') || response.status < 200 || toolPath.test(url.pathname)) return false;
+  if (!url?.protocol.startsWith('http') || response.status < 200 || toolPath.test(url.pathname))
+    return false;
   if (/^(POST|PUT|PATCH|DELETE)$/i.test(request.method)) return _resourceType !== 'ping';
 
   const types = [_resourceType, response.content?.mimeType];
@@ -79,14 +93,17 @@ function isCall({ request, response, _resourceType }: Entry): boolean {
 function applicationOrigin(calls: readonly Entry[]): string | undefined {
   const siteOf = (url = ''): string | undefined => URL.parse(url)?.hostname.split('.').slice(-2).join('.');
   const pageOrigin = calls.map(({ request }) => recordOf(headersOf(request)).origin).find(Boolean);
-  const page = pageOrigin ?? calls.find(({ response }) => response.content?.mimeType?.includes('html'))?.request.url;
+  const page =
+    pageOrigin ?? calls.find(({ response }) => response.content?.mimeType?.includes('html'))?.request.url;
 
-  const scores = [...Map.groupBy(calls, ({ request }) => new URL(request.url).origin)].map(([origin, entries]) => {
-    const writes = entries.filter(({ request }) => !/^GET$/i.test(request.method)).length;
-    const reads = entries.filter(({ response }) => response.content?.mimeType?.includes('json')).length;
-    const isOwn = localHost.test(new URL(origin).hostname) || siteOf(origin) === siteOf(page);
-    return { origin, isOwnApi: isOwn && writes + reads > 0, weight: 3 * writes + reads };
-  });
+  const scores = [...Map.groupBy(calls, ({ request }) => new URL(request.url).origin)].map(
+    ([origin, entries]) => {
+      const writes = entries.filter(({ request }) => !/^GET$/i.test(request.method)).length;
+      const reads = entries.filter(({ response }) => response.content?.mimeType?.includes('json')).length;
+      const isOwn = localHost.test(new URL(origin).hostname) || siteOf(origin) === siteOf(page);
+      return { origin, isOwnApi: isOwn && writes + reads > 0, weight: 3 * writes + reads };
+    },
+  );
   return scores.sort((a, b) => Number(b.isOwnApi) - Number(a.isOwnApi) || b.weight - a.weight)[0]?.origin;
 }
 
@@ -104,7 +121,9 @@ function cookieLines(message: Entry['request' | 'response'], header: string): st
 
 function exchangeOf({ request, response }: Entry, folder: string): Exchange {
   const url = new URL(request.url);
-  const headers = recordOf(headersOf(request).filter(([name]) => !droppedHeader.test(name)));
+  const headers = recordOf(
+    headersOf(request).filter(([name]) => !transportHeader.test(name) && !browserHeader.test(name)),
+  );
   if (request.postData?.mimeType) headers['content-type'] ??= request.postData.mimeType;
 
   return {
@@ -136,12 +155,17 @@ function textOf(content: z.infer<typeof Content>, folder: string): string {
 function bodyOf(content: z.infer<typeof Content>, type: string, folder: string): unknown {
   const body = textOf(content, folder);
   if (body === '') {
-    const fields = content?.params?.map(({ name, value, fileName }) => [name, fileName ? sampleFile : value]);
+    const fields = content?.params?.map(({ name, value, fileName }) => [
+      name,
+      fileName ? sampleFile : value,
+    ]);
     return fields?.length ? Object.fromEntries(fields) : undefined;
   }
   if (type.includes('urlencoded')) return { ...parseQuery(body) };
   if (!type.startsWith('multipart/')) return parseIfJson(body);
 
   const fields = body.matchAll(/; name="([^"]*)"(; filename=)?[\s\S]*?\r\n\r\n([\s\S]*?)\r\n--/g);
-  return Object.fromEntries([...fields].map(([, name, isFile, value]) => [name, isFile ? sampleFile : value]));
+  return Object.fromEntries(
+    [...fields].map(([, name, isFile, value]) => [name, isFile ? sampleFile : value]),
+  );
 }

@@ -10,7 +10,8 @@ export interface Issued extends Leaf {
   readonly index: number;
 }
 
-const identifying = /^(id|uuid|pk|slug|token|code|key|ref|reference|number|version|etag|cursor|location|csrf)$/;
+const identifying =
+  /^(id|uuid|pk|slug|token|code|key|ref|reference|number|version|etag|cursor|location|csrf)$/;
 const party = /^(from|to|source|target|sender|recipient|owner|assignee|parent|author|match)$/;
 const pageTag = /<(?:input|meta)\b[^>]*>/gi;
 
@@ -21,7 +22,10 @@ export const looksRandom = (value: unknown): value is string =>
 /** The values of a response that a client may use: those of its body, cookies and headers, and of forms. */
 export function issuedBy({ body, cookies, headers = {} }: Reply): Leaf[] {
   const tags = typeof body === 'string' ? (body.match(pageTag) ?? []) : [];
-  const fields = tags.map((tag) => [/\bname=["']([^"']*)/.exec(tag)?.[1], /\b(?:value|content)=["']([^"']*)/.exec(tag)?.[1]]);
+  const fields = tags.map((tag) => [
+    /\bname=["']([^"']*)/.exec(tag)?.[1],
+    /\b(?:value|content)=["']([^"']*)/.exec(tag)?.[1],
+  ]);
   // The last part of a location is what was created, if it is an id.
   const location = headers.location?.split(/[/?&=]/).findLast((part) => /^[^:]*\d[^:]*$/.test(part));
   const id = typeof body === 'string' && /^\S{1,2000}$/.test(body) ? body : undefined;
@@ -37,7 +41,9 @@ export class Links {
 
   constructor(exchanges: readonly Exchange[]) {
     this.#exchanges = exchanges;
-    const all = exchanges.flatMap(({ reply }, index) => issuedBy(reply).map((leaf) => ({ ...leaf, index })));
+    const all = exchanges.flatMap(({ reply }, index) =>
+      issuedBy(reply).map((leaf) => ({ ...leaf, index })),
+    );
     this.#byValue = Map.groupBy(all, ({ value }) => String(value));
   }
 
@@ -70,7 +76,13 @@ export class Links {
     if (!fits && !looksRandom(source.value)) return 0;
 
     const isListed = source.path.some((key) => typeof key === 'number');
-    return 1 + (isSameSubject ? 8 : 0) + (isListed ? 0 : 4) + (words.at(-1) === last ? 2 : 0) + (method === 'POST' ? 1 : 0);
+    return (
+      1 +
+      (isSameSubject ? 8 : 0) +
+      (isListed ? 0 : 4) +
+      (words.at(-1) === last ? 2 : 0) +
+      (method === 'POST' ? 1 : 0)
+    );
   }
 }
 

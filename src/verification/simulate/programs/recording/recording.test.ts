@@ -8,7 +8,8 @@ import { Recording } from './recording.ts';
 
 const saved = (content) => join(project({ 'a.har': content }), 'a.har');
 const read = (content) => new Recording(saved(content), 'app');
-const after = async (recording, ...replies) => (await recording.propose({ history: replies.map((reply) => ({ reply })) }))[0];
+const after = async (recording, ...replies) =>
+  (await recording.propose({ history: replies.map((reply) => ({ reply })) }))[0];
 
 const token = 'recorded.token.0123456789';
 const signIn = entry('POST /login', {
@@ -26,16 +27,20 @@ it('drops assets, preflights and other origins', () => {
 });
 
 it('carries ids by their names, and tokens and cookies, but no other equal number', async () => {
-  const recording = read(har(
-    signIn,
-    entry('POST /carts', { replyHeaders: { Location: '/carts/7' } }),
-    entry('GET /products', { reply: [{ id: 6 }, { id: 7 }] }),
-    entry('PUT /carts/7?userId=7', {
-      body: { productId: 7, quantity: 7 },
-      headers: { Authorization: `Bearer ${token}`, Cookie: 'sid=old-session; theme=dark' },
-    }),
-  ));
-  expect(await after(recording, signedIn, { headers: { location: '/carts/2' } }, { body: [{ id: 3 }] })).toMatchObject({
+  const recording = read(
+    har(
+      signIn,
+      entry('POST /carts', { replyHeaders: { Location: '/carts/7' } }),
+      entry('GET /products', { reply: [{ id: 6 }, { id: 7 }] }),
+      entry('PUT /carts/7?userId=7', {
+        body: { productId: 7, quantity: 7 },
+        headers: { Authorization: `Bearer ${token}`, Cookie: 'sid=old-session; theme=dark' },
+      }),
+    ),
+  );
+  expect(
+    await after(recording, signedIn, { headers: { location: '/carts/2' } }, { body: [{ id: 3 }] }),
+  ).toMatchObject({
     operation: { name: 'PUT /carts/:id' },
     input: { id: '2', query: { userId: '1' }, body: { productId: 3, quantity: 7 } },
     caller: { headers: { authorization: 'Bearer new' }, cookies: { sid: 'fresh', theme: 'dark' } },

@@ -33,7 +33,8 @@ export class Recording implements CallSource {
     this.#links = new Links(exchanges);
     this.#requests = exchanges.map((exchange, index) => this.#read(exchange, index, service));
     this.#isSanitized = exchanges.every(
-      ({ request }) => request.headers.authorization === undefined && Object.keys(request.cookies).length === 0,
+      ({ request }) =>
+        request.headers.authorization === undefined && Object.keys(request.cookies).length === 0,
     );
   }
 
@@ -46,7 +47,9 @@ export class Recording implements CallSource {
     if (next >= this.#requests.length) return [];
 
     // A browser reads much between two writes, and only writes can corrupt tables.
-    const writes = [...this.#requests.keys()].filter((index) => this.#requests[index]?.request.method !== 'GET');
+    const writes = [...this.#requests.keys()].filter(
+      (index) => this.#requests[index]?.request.method !== 'GET',
+    );
     const later = writes.filter((index) => index > next).slice(0, limits.rivalWrites);
     const earlier = writes.filter((index) => index < next).slice(-limits.rivalWrites);
 
@@ -81,12 +84,16 @@ export class Recording implements CallSource {
 
     const carry = (value: unknown, name: string): unknown => {
       if (Array.isArray(value)) return value.map((item) => carry(item, name));
-      if (isRecord(value)) return mapValues(value, (item, key) => carry(item, key === 'id' ? `${name} id` : key));
+      if (isRecord(value))
+        return mapValues(value, (item, key) => carry(item, key === 'id' ? `${name} id` : key));
 
       const source = this.#links.sourceOf(index, name, value);
       // A token may be part of a longer text, such as `Bearer …`.
       const carryPart = (part: string): string => (part === value ? part : String(carry(part, '')));
-      if (source === undefined) return typeof value === 'string' ? value.replaceAll(/(?<=^\w+ )\S{8,}$|[\w.-]{16,}/g, carryPart) : value;
+      if (source === undefined)
+        return typeof value === 'string'
+          ? value.replaceAll(/(?<=^\w+ )\S{8,}$|[\w.-]{16,}/g, carryPart)
+          : value;
 
       const actual = replies[source.index];
       isEarly ||= actual === undefined;
@@ -104,20 +111,29 @@ export class Recording implements CallSource {
     const earlier = replies.slice(0, index);
     const jar: Record<string, string> = Object.assign({}, ...earlier.map(({ cookies }) => cookies));
     const cookies = mapValues(request.cookies, (value, name) =>
-      this.#links.sourceOf(index, `${name} token`, value) ? String(carry(value, `${name} token`)) : (jar[name] ?? value),
+      this.#links.sourceOf(index, `${name} token`, value)
+        ? String(carry(value, `${name} token`))
+        : (jar[name] ?? value),
     );
     const wasSignedIn = this.#isSanitized && reply.status !== 401;
     const credentials = wasSignedIn ? { cookies: jar, token: latestToken(earlier) } : { cookies };
-    return isEarly ? undefined : { operation, input, caller: { name: 'recorded', headers, ...credentials } };
+    return isEarly
+      ? undefined
+      : { operation, input, caller: { name: 'recorded', headers, ...credentials } };
   }
 }
 
-function mapValues<From, To>(record: Readonly<Record<string, From>>, change: (value: From, key: string) => To): Record<string, To> {
+function mapValues<From, To>(
+  record: Readonly<Record<string, From>>,
+  change: (value: From, key: string) => To,
+): Record<string, To> {
   return Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value, key)]));
 }
 
 function latestToken(replies: readonly Reply[]): string | undefined {
-  const found = leavesOf(replies.map(({ body }) => body)).findLast((leaf) => tokenField.test(fieldsOf(leaf).at(-1) ?? ''));
+  const found = leavesOf(replies.map(({ body }) => body)).findLast((leaf) =>
+    tokenField.test(fieldsOf(leaf).at(-1) ?? ''),
+  );
   return typeof found?.value === 'string' ? found.value.replace(/^Bearer /, '') : undefined;
 }
 
@@ -125,8 +141,18 @@ function operationOf(service: string, method: string, pattern: string): Callable
   const send: CallableOperation['send'] = ({ input, caller }, { address }) => {
     const { query = {}, body, ...ids } = Object(input);
     const path = pattern.replaceAll(/(?<=\/):(id\d*)/g, (_, name) => encodeURIComponent(ids[name]));
-    const headers = { ...caller?.headers, ...(caller?.token && { authorization: `Bearer ${caller.token}` }) };
-    return sendRequest(address(service), { method, path, query, body, headers, cookies: caller?.cookies ?? {} });
+    const headers = {
+      ...caller?.headers,
+      ...(caller?.token && { authorization: `Bearer ${caller.token}` }),
+    };
+    return sendRequest(address(service), {
+      method,
+      path,
+      query,
+      body,
+      headers,
+      cookies: caller?.cookies ?? {},
+    });
   };
   return { name: `${method} ${pattern}`, service, method, send };
 }

@@ -1,13 +1,15 @@
 import { fieldsOf, leavesOf } from '../../calls/values.ts';
 import type { Exchange } from './har.ts';
 
-const secretName =
-  /pass(w|phrase|code|$)|pwd|secret|token|auth(?!or(?!iz))|jwt|session|cookie|credential|signature|[cx]srf|key$|^(otp|pin|cv[cv])$|card.?num/i;
+const typedSecret = /pass(w|phrase|code|$)|pwd|^(otp|pin|cv[cv])$|card.?num/;
+const issuedSecret = /secret|token|auth(?!or(?!iz))|jwt|session|credential|signature|[cx]srf|key$/;
+const secretName = new RegExp(`${typedSecret.source}|${issuedSecret.source}`, 'i');
 const secretLengthMin = 3;
 /** A report may cut a long value off, so a secret is known by its start. */
 const prefixLength = 12;
 
-const literally = (text: string): string => text.replaceAll(/[^\w]/g, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`);
+const literally = (text: string): string =>
+  text.replaceAll(/[^\w]/g, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /** Returns the function that hides a recording's credentials in a text. */
 export function redactorOf(exchanges: readonly Exchange[]): (text: string) => string {
@@ -26,8 +28,12 @@ export function redactorOf(exchanges: readonly Exchange[]): (text: string) => st
   ]);
   const whole = [...new Set(spellings)].sort((a, b) => b.length - a.length);
   const patterns = [
-    ...whole.map((each) => (each.length < prefixLength ? `(?<![a-zA-Z\\d])${literally(each)}(?![a-zA-Z\\d])` : literally(each))),
-    ...whole.filter((each) => each.length > prefixLength).map((each) => `${literally(each.slice(0, prefixLength))}[\\w.%+/=-]*`),
+    ...whole.map((each) =>
+      each.length < prefixLength ? `(?<![a-zA-Z\\d])${literally(each)}(?![a-zA-Z\\d])` : literally(each),
+    ),
+    ...whole
+      .filter((each) => each.length > prefixLength)
+      .map((each) => `${literally(each.slice(0, prefixLength))}[\\w.%+/=-]*`),
   ];
   const pattern = new RegExp(patterns.join('|'), 'g');
   return (text) => text.replace(pattern, '[hidden]');

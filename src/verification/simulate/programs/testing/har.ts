@@ -1,7 +1,10 @@
 const pairs = (record = {}) => Object.entries(record).map(([name, value]) => ({ name, value }));
 
 /** An entry of a HAR file, for a line such as `POST /orders`. */
-export function entry(line, { body, headers, reply, replyHeaders, origin = 'https://api.shop.invalid' } = {}) {
+export function entry(
+  line,
+  { body, headers, reply, replyHeaders, origin = 'https://api.shop.invalid' } = {},
+) {
   const [method, path] = line.split(' ');
   const content = (value) => value && { mimeType: 'application/json', text: JSON.stringify(value) };
   return {

@@ -12,7 +12,8 @@ export function project(files) {
   onTestFinished(() => rmSync(folder, { recursive: true }));
 
   mkdirSync(join(folder, 'node_modules'));
-  for (const name of ['express', 'pg']) symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
+  for (const name of ['express', 'pg'])
+    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
   for (const [name, content] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), content.constructor === Object ? JSON.stringify(content) : content);
