@@ -31,6 +31,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   jobs: async () => (await import('./jobs/bench.ts')).benchJobs(),
   events: async () => (await import('./events/bench.ts')).benchEvents(),
   transactions: async () => (await import('./transactions/bench.ts')).benchTransactions(),
+  'fan-out': async () => (await import('./transactions/fan-out.ts')).benchFanOut(),
   analytics: async () => (await import('./analytics/bench.ts')).benchAnalytics(),
   programs: async () => (await import('./programs/bench.ts')).benchPrograms(),
   simulate: async () => (await import('./simulate/bench.ts')).benchSimulate(),

@@ -38,12 +38,16 @@ const method = [
   `the whole machine. The waiting sagas are measured for ${idleMs} ms, in this process alone.`,
 ];
 
-async function onPostgres(): Promise<Row[]> {
-  const cluster = await PostgresCluster.start({ replicas: 0 });
-  try {
+export async function turnOnFsync(cluster: PostgresCluster): Promise<void> {
     await cluster.primary.ask('ALTER SYSTEM SET fsync = on');
     await cluster.primary.ask('SELECT pg_reload_conf()');
     await cluster.primary.until("current_setting('fsync') = 'on'");
+}
+
+async function onPostgres(): Promise<Row[]> {
+  const cluster = await PostgresCluster.start({ replicas: 0 });
+  try {
+    await turnOnFsync(cluster);
     return await compare({
       DBOS: await startDbos(cluster.primary.url),
       holdfast: await startHoldfast(cluster.env),
@@ -77,7 +81,7 @@ async function compare(subjects: Readonly<Record<string, Subject>>): Promise<Row
   }
 }
 
-const busyMs = (): number => cpus().reduce((sum, { times }) => sum + times.user + times.sys + times.irq, 0);
+export const busyMs = (): number => cpus().reduce((sum, { times }) => sum + times.user + times.sys + times.irq, 0);
 
 async function measure(subject: Subject): Promise<Sample> {
   const [startMs, busyBeforeMs] = [performance.now(), busyMs()];

@@ -10,6 +10,7 @@ it.each([
   ['../README', 'Your own app'],
   ['guides/authentication', 'Your own credentials'],
   ['guides/browser', ''],
+  ['guides/child-sagas', ''],
   ['guides/http', ''],
   ['guides/middleware', ''],
   ['guides/streams', ''],

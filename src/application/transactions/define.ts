@@ -4,6 +4,15 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
 import { unknownOptions } from '../background/index.ts';
 import type { ServiceContext } from '../service/index.ts';
+import {
+  type ChildOptions,
+  type ChildrenMethod,
+  type ChildrenPlan,
+  checkChildren,
+  type EachOptions,
+  type RepeatOptions,
+  type SettledChild,
+} from './children/define.ts';
 import type { Failure, StepKind } from './core/record.ts';
 import { limits } from './limits.ts';
 
@@ -20,6 +29,8 @@ export interface StepContext<Input, Results> {
 export interface StepOptions<Context> {
   /** The step is skipped if this returns false before it has begun. Use only `input` and `results`. */
   when?(context: Context): boolean;
+  /** The name that the step had in an earlier release. It stays the name in the log and in `stepKey`. */
+  readonly formerName?: string | undefined;
   /**
    * Once this step has begun the saga cannot be cancelled, and once it has succeeded it is never compensated.
    */
@@ -79,6 +90,9 @@ export type StepDefinition = { readonly name: string; readonly kind: StepKind } 
     ParticipantCall<Any> & {
       readonly waitMs: Duration<Any>;
       readonly payload: StandardSchemaV1 | undefined;
+      readonly children: ChildrenPlan;
+      /** The name by which code refers to the step, if `name` is a former one. */
+      readonly currentName: string;
       /** Mistakes that do not stop the service from starting. */
       readonly warnings: readonly string[];
     }
@@ -86,7 +100,15 @@ export type StepDefinition = { readonly name: string; readonly kind: StepKind } 
 
 type Duration<Context> = number | ((context: Context) => number);
 
-const stepOptions = ['when', 'pivot', 'attemptsMax', 'backoffMs', 'backoffMsMax', 'timeoutMs'];
+const stepOptions = [
+  'when',
+  'formerName',
+  'pivot',
+  'attemptsMax',
+  'backoffMs',
+  'backoffMsMax',
+  'timeoutMs',
+];
 const codeOptions = ['run', 'compensate', 'result', 'isRefusalConclusive', ...stepOptions];
 const remoteOptions = ['service', 'action', 'input', ...stepOptions];
 
@@ -164,14 +186,16 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   sleep(
     name: string,
     waitMs: Duration<Given<Seen, Results, Context>>,
+    { formerName }: Pick<StepOptions<never>, 'formerName'> = {},
   ): Saga<Input, Results, Context, Seen, Signals> {
-    return this.#add({ name, kind: 'sleep', waitMs });
+    return this.#add({ name, kind: 'sleep', waitMs, formerName });
   }
 
   /** Waits for the signal of this name. The result is its payload, or undefined after the timeout. */
   waitFor<Name extends string, Payload = unknown, IsDated = unknown>(
     name: Name,
     options: {
+      readonly formerName?: string;
       readonly timeoutMs?: Duration<Given<Seen, Results, Context>>;
       readonly payload?: StandardSchemaV1<unknown, Payload> & { readonly keepsDates?: IsDated };
     } = {},
@@ -182,9 +206,51 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
     Seen,
     With<Signals, Name, Payload>
   > {
-    const { timeoutMs = Number.POSITIVE_INFINITY, payload } = options;
-    const warnings = this.#unknown(name, options, ['timeoutMs', 'payload']);
-    return this.#add({ name, kind: 'signal', waitMs: timeoutMs, payload, warnings });
+    const { timeoutMs = Number.POSITIVE_INFINITY, payload, formerName } = options;
+    const warnings = this.#unknown(name, options, ['timeoutMs', 'payload', 'formerName']);
+    return this.#add({ name, kind: 'signal', waitMs: timeoutMs, payload, formerName, warnings });
+  }
+
+  /** Runs a saga for each item. The result lists the children's results, in the order of the items. */
+  each<Name extends string, ChildInput, ChildResults, Collects extends boolean = false>(
+    name: Name,
+    options: EachOptions<Given<Seen, Results, Context>, ChildInput, ChildResults, Collects>,
+  ): Saga<
+    Input,
+    With<Results, Name, readonly (Collects extends true ? SettledChild<ChildResults> : ChildResults)[]>,
+    Context,
+    Seen,
+    Signals
+  > {
+    return this.#addChildren(name, 'each', options);
+  }
+
+  /** Runs a saga again and again, until a condition holds. The result is that of the last round. */
+  repeat<Name extends string, ChildInput, ChildResults>(
+    name: Name,
+    options: RepeatOptions<Given<Seen, Results, Context>, ChildInput, ChildResults>,
+  ): Saga<Input, With<Results, Name, ChildResults>, Context, Seen, Signals> {
+    return this.#addChildren(name, 'repeat', options);
+  }
+
+  /** Runs another saga. The result has the results of its steps, by name. */
+  child<Name extends string, ChildInput, ChildResults>(
+    name: Name,
+    options: ChildOptions<Given<Seen, Results, Context>, ChildInput, ChildResults>,
+  ): Saga<Input, With<Results, Name, ChildResults>, Context, Seen, Signals> {
+    return this.#addChildren(name, 'child', options);
+  }
+
+  #addChildren(
+    name: string,
+    method: ChildrenMethod,
+    options: StepOptions<Any>,
+  ): Saga<Input, Any, Context, Seen, Any> {
+    const children = options as ChildrenPlan;
+    checkChildren(`The step ${name} of ${this.name}`, method, children);
+
+    const { when, formerName } = options;
+    return this.#add({ name, kind: 'children', children, formerName, ...(when && { when }) });
   }
 
   #unknown(step: string, given: object, known: readonly string[]): string[] {
@@ -192,7 +258,9 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   }
 
   #add(step: StepDefinition): Saga<Input, Any, Context, Seen, Any> {
-    return new Saga(this.name, this.schema, [...this.steps, step]);
+    const { name, formerName } = step;
+    const stored = formerName === undefined ? step : { ...step, name: formerName, currentName: name };
+    return new Saga(this.name, this.schema, [...this.steps, stored]);
   }
 }
 
@@ -243,14 +311,17 @@ function check(name: string, steps: readonly StepDefinition[]): void {
     throw new HoldfastError('invalid_argument', `The transaction ${name} ${problem}.`);
   };
   const names = steps.map((step) => step.name);
-  for (const each of [name, ...names, ...steps.map(({ action }) => action ?? name)]) {
+  const currentNames = steps.flatMap(({ currentName }) => currentName ?? []);
+  const twice = [...names, ...currentNames].find((each, index, all) => all.indexOf(each) !== index);
+  if (twice !== undefined) refuse(`has two steps named ${twice}`);
+
+  for (const each of [name, ...names, ...currentNames, ...steps.map(({ action }) => action ?? name)]) {
     if (!/^[\w.-]{1,100}$/.test(each)) refuse(`has the name "${each}": use letters, digits, _, . and -`);
   }
   if (steps.length > limits.stepsMax) refuse(`has more than ${limits.stepsMax} steps`);
   const pivot = steps.findIndex((step) => step.pivot === true);
   for (const [index, step] of steps.entries()) {
     const about = `has a step ${step.name} that`;
-    if (names.indexOf(step.name) !== index) refuse(`has two steps named ${step.name}`);
     if ((step.kind === 'step' || step.kind === 'local') && typeof step.run !== 'function') {
       refuse(`${about} has no run function`);
     }

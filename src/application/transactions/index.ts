@@ -18,6 +18,7 @@
  * ```
  */
 export { withDates } from '../../foundation/schema/index.ts';
+export type { SettledChild } from './children/define.ts';
 export type { CoordinatorOptions, StartOptions, TransactionClient } from './coordinator/coordinator.ts';
 export {
   openCoordinator,
@@ -26,7 +27,7 @@ export {
   type TransactionDefinitions,
 } from './coordinator/open.ts';
 export type { WaitOptions } from './coordinator/outcomes.ts';
-export type { TransactionDetails, TransactionStatus } from './coordinator/status.ts';
+export type { ChildrenProgress, TransactionDetails, TransactionStatus } from './coordinator/status.ts';
 export { type Failure, type StepState, type TransactionState, transactionStates } from './core/record.ts';
 export {
   defineSaga,

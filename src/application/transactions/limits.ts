@@ -60,4 +60,14 @@ export const limits = {
   keysMax: 1_000,
   keyLengthMax: 256,
   listLengthMax: 1_000,
+
+  /** The items of an `each`, or the rounds of a `repeat`. */
+  childrenMax: 100_000,
+  childConcurrency: 10,
+  childConcurrencyMax: 1_000,
+  /** Characters of JSON in the results of all children of an `each`. */
+  childResultsLengthMax: 4 * 1024 * 1024,
+  /** Levels of sagas, including the outermost. */
+  nestingMax: 8,
+  shownChildrenMax: 12,
 } as const;

@@ -22,6 +22,22 @@ export const coordinatorMigrations = (prefix: string): Migrations => [
   ],
 ];
 
+/**
+ * Children have a table of their own, so that a release without them neither runs nor removes one. In both
+ * tables `key` is the id of the outermost saga, with which the row is removed.
+ */
+export const childMigrations = (prefix: string): Migrations => [
+  [
+    `CREATE TABLE ${prefix}__child_log (id TEXT PRIMARY KEY, key TEXT, created BIGINT NOT NULL,
+      version BIGINT NOT NULL, state TEXT NOT NULL, due BIGINT, finished BIGINT, data TEXT NOT NULL)`,
+    `CREATE INDEX ${prefix}__child_key ON ${prefix}__child_log (key)`,
+    `CREATE INDEX ${prefix}__child_due ON ${prefix}__child_log (due) WHERE due IS NOT NULL`,
+    `CREATE INDEX ${prefix}__child_stuck ON ${prefix}__child_log (created) WHERE state = 'stuck'`,
+    `CREATE TABLE ${prefix}_families (id TEXT PRIMARY KEY, key TEXT NOT NULL, data TEXT NOT NULL)`,
+    `CREATE INDEX ${prefix}_families_key ON ${prefix}_families (key)`,
+  ],
+];
+
 /** `due` is when the participant next queries the coordinator about the transaction. */
 export const participantMigrations = (prefix: string): Migrations => [
   [

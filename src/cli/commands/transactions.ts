@@ -129,6 +129,7 @@ function show(found: Found, { out }: Invocation): void {
     name: `${name} (${kind}, coordinated by ${service})`,
     state: state === 'stuck' && decision !== undefined ? `stuck after the decision to ${decision}` : state,
     cause,
+    parent: found.parent?.id,
     started: timeOf(createdMs) + (startedBy === undefined ? '' : ` by user ${startedBy}`),
     next: nextMs === undefined ? undefined : timeOf(nextMs),
     trace: traceId,
@@ -144,4 +145,27 @@ function show(found: Found, { out }: Invocation): void {
     return [name, state, attempts, compensationAttempts ?? '-', error ?? '-'];
   });
   if (rows.length > 0) out.lines(table(out, 'STEP,STATE,ATTEMPTS,COMPENSATIONS,LAST ERROR', rows));
+
+  const tree = treeOf(found);
+  if (tree.length > 0) out.lines(['', ...tree]);
+}
+
+/** The progress of each step that has children, with some of them and their own children. */
+function treeOf({ steps }: TransactionDetails): string[] {
+  const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);
+
+  return steps.flatMap(({ name, children }) => {
+    if (children === undefined) return [];
+
+    const { total, committed, active, failed, compensated, shown } = children;
+    const lines = shown.flatMap((child) => {
+      const cause = child.cause === undefined ? '' : `: ${printable(child.cause)}`;
+      const line = `#${child.parent?.position} ${child.name} ${child.id} ${child.state}${cause}`;
+      return [line, ...indented(treeOf(child))];
+    });
+    if (shown.length < total) lines.push(`and ${total - shown.length} more`);
+
+    const others = `${active} active, ${failed} failed, ${compensated} compensated`;
+    return [`${name}: ${committed} of ${total} committed, ${others}`, ...indented(lines)];
+  });
 }

@@ -21,6 +21,7 @@
  * for a value that cannot be refused any more, such as the result of a step that has had its effect.
  */
 export { validateJson } from './dates.ts';
+export { withDefaults } from './defaults.ts';
 export { differenceOf } from './difference.ts';
 export { encodeInput } from './input.ts';
 export { type Json, toJson } from './json.ts';

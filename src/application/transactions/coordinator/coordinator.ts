@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
+import { withDefaults } from '../../../foundation/schema/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { currentTraceparent } from '../../../network/calls/index.ts';
 import type { AnyTables, Transaction } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
+import { detailsWithChildren } from '../children/progress.ts';
 import { cancel, type Resolution, type TransactionRecord, wake } from '../core/record.ts';
 import { resolve } from '../core/resolution.ts';
 import { mayStillCommit, signal } from '../core/saga.ts';
@@ -13,9 +15,10 @@ import { refuseUnstorableText } from '../unstorable-text.ts';
 import { storable } from '../values.ts';
 import { type Change, hashKey, newId, notFound, type TransactionLog } from './log.ts';
 import { Outcomes, type WaitOptions } from './outcomes.ts';
-import { claim, markFinalSteps, resultsOf } from './plan.ts';
+import { claim, markFinalSteps, newRecord, storedNameOf } from './plan.ts';
+import { resultsOf } from './results.ts';
 import { Scheduler } from './scheduler.ts';
-import { detailsOf, type TransactionDetails } from './status.ts';
+import type { TransactionDetails } from './status.ts';
 
 export interface CoordinatorOptions {
   /** How long a finished transaction, and so its idempotency key, is kept. The default is 7 days. */
@@ -99,8 +102,11 @@ export class Coordinator {
       if (record.name !== definition.name) throw notFound(id);
       return record;
     };
-    const wait = async (record: TransactionRecord, options: WaitOptions<Record<string, unknown>>) =>
-      resultsOf(definition, await this.#outcomes.wait(record, options));
+    const wait = async (record: TransactionRecord, options: WaitOptions<Record<string, unknown>>) => {
+      const until = options.until && storedNameOf(definition, options.until);
+      return resultsOf(definition, await this.#outcomes.wait(record, { ...options, until }));
+    };
+
     return {
       start: async (input, options = {}) => (await this.#start(definition, input, options)).id,
       wait: async (id, options = {}) => wait(await get(id), options),
@@ -109,18 +115,23 @@ export class Coordinator {
         return wait(await this.#start(definition, input, options), options);
       },
       signal: async (id, name, given, { tx } = {}) => {
-        const schema = definition.steps.find((step) => step.name === name)?.payload;
+        const storedName = storedNameOf(definition, name);
+        const schema = definition.steps.find((step) => step.name === storedName)?.payload;
         const payload = (await storable(schema, given, `The signal ${name}`)) ?? null;
         refuseUnstorableText(payload, `The signal ${name}`, this.#context.database);
         return this.#request(await get(id, tx), tx, (draft, nowMs) => {
-          const step = draft.steps.find((each) => each.name === name && each.kind === 'signal');
+          const step = draft.steps.find((each) => each.name === storedName && each.kind === 'signal');
           if (step !== undefined) return signal(draft, step, payload, nowMs);
           throw new HoldfastError('invalid_argument', `The transaction ${id} waits for no signal ${name}.`);
         });
       },
       cancel: async (id, { tx } = {}) => this.#request(await get(id, tx), tx, cancel),
-      status: async (id) => detailsOf(await get(id)),
+      status: async (id) => this.details(await get(id)),
     };
+  }
+
+  details(record: TransactionRecord): Promise<TransactionDetails> {
+    return detailsWithChildren(this.log, this.#context.database, record);
   }
 
   async cancel(id: string): Promise<boolean> {
@@ -155,41 +166,22 @@ export class Coordinator {
   }
 
   async #start(
-    { name, kind, schema, steps }: TransactionDefinition,
+    definition: TransactionDefinition,
     given: unknown,
     { key, startedBy, tx }: StartOptions,
   ): Promise<TransactionRecord> {
     const { host } = this.#context;
+    const { name, schema } = definition;
     const input = await storable(schema, given, `The input of ${name}`);
     refuseUnstorableText(input, `The input of ${name}`, this.#context.database);
     const nowMs = Math.floor(host.clock.wallMs());
-    const record: TransactionRecord = {
-      id: newId(host),
-      name,
-      kind,
-      input,
-      startedBy,
-      traceparent: currentTraceparent(),
-      createdMs: nowMs,
-      updatedMs: nowMs,
-      dueMs: nowMs,
-      version: 1,
-      epoch: 0,
-      isLeased: false,
-      failures: 0,
-      steps: steps.map(({ name, kind, pivot }) => ({
-        name,
-        kind,
-        isPivot: pivot,
-        state: 'pending',
-        attempts: 0,
-      })),
-    };
-    const plan = { context: this.#context, definition: this.#definitions.get(name) };
-    markFinalSteps(record, plan.definition);
+    const fields = { id: newId(host), input, startedBy, traceparent: currentTraceparent() };
+    const record = newRecord(definition, fields, nowMs);
+
+    const plan = { context: this.#context, definition };
     if (tx === undefined && this.#scheduler.capacity > 0) claim(record, nowMs, plan);
     const stored = await this.log.create(record, key === undefined ? null : hashKey(name, key), tx);
-    if (stored !== record && !isDeepStrictEqual(stored.input, input)) {
+    if (stored !== record && !isDeepStrictEqual(withDefaults(schema, stored.input), input)) {
       throw new HoldfastError('already_exists', 'This idempotency key was used with a different input.');
     }
     if (stored !== record && stored.cause?.code === 'unavailable' && !mayStillCommit(stored)) {

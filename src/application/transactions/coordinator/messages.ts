@@ -28,7 +28,8 @@ export function logChange(
     if (isNowStuck) log.error({ status: 'transaction stuck', ...fields });
     else log.warn({ status: 'step will be retried', ...fields });
   }
-  if (finishedMs === undefined) return;
+
+  if (finishedMs === undefined || record.parent !== undefined) return;
   const duration_ms = Math.round(finishedMs - record.createdMs);
   log.info('transaction finished', { ...about, state: stateOf(record), duration_ms });
 }

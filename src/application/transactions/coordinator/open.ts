@@ -9,6 +9,7 @@ import {
   internalEndpoint,
   type ServiceContext,
 } from '../../service/index.ts';
+import { childSagasOf } from '../children/define.ts';
 import { transactionStates } from '../core/record.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
@@ -69,7 +70,11 @@ export async function prepareCoordinator<Definitions extends TransactionDefiniti
   options: CoordinatorOptions = {},
 ): Promise<PreparedCoordinator<Definitions>> {
   const byName = new Map<string, TransactionDefinition>();
-  for (const definition of Object.values(definitions)) {
+  // A set is iterated to its end, including what is added meanwhile.
+  const all = new Set(Object.values(definitions));
+  for (const definition of all) {
+    for (const child of childSagasOf(definition)) all.add(child);
+
     const { name, steps } = definition;
     if (steps.length === 0)
       throw new HoldfastError('invalid_argument', `The transaction ${name} has no steps.`);
@@ -86,7 +91,9 @@ export async function prepareCoordinator<Definitions extends TransactionDefiniti
   if (!((options.retentionMs ?? 1) > 0 && Number.isFinite(options.retentionMs ?? 1))) {
     throw new HoldfastError('invalid_argument', `retentionMs must be above 0, not ${options.retentionMs}.`);
   }
-  const log = await TransactionLog.open(context.database, context.host, context.name);
+
+  const hasChildren = [...all].some((definition) => childSagasOf(definition).length > 0);
+  const log = await TransactionLog.open(context, hasChildren);
   const coordinator = new Coordinator(context, log, byName, options);
   const clients = Object.entries(definitions).map(([key, each]) => [key, coordinator.clientOf(each)]);
   return {
@@ -128,7 +135,7 @@ function endpointsOf(coordinator: Coordinator, service: string): Endpoint[] {
     internalEndpoint(
       'GET',
       `${paths.transactions}/:id`,
-      async ({ params: { id = '' } }) => detailsOf(await log.get(id)),
+      async ({ params: { id = '' } }) => coordinator.details(await log.get(id)),
       // The gateway shows clients the status of a transaction.
       { names: ['gateway'], option: 'the readers of its transactions' },
     ),

@@ -1,16 +1,50 @@
 /** Updates a transaction record with what only this program's definition of the transaction knows. */
-import { decodeOutput, toJsonQuickly } from '../../../foundation/schema/index.ts';
+import { decodeOutput, withDefaults } from '../../../foundation/schema/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { currentStep, resume as resumeSaga, settle } from '../core/saga.ts';
 import { resume as resumeTwoPhase } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
-import { defineResult } from '../values.ts';
+import { copyOf, hasDates, resultsOf, storedResults } from './results.ts';
 
 export const stepNamed = (
   definition: TransactionDefinition | undefined,
   name: string | undefined,
 ): StepDefinition | undefined => definition?.steps.find((step) => step.name === name);
+
+/** The name in the log of the step that code calls `name`. */
+export const storedNameOf = ({ steps }: TransactionDefinition, name: string): string =>
+  steps.find(({ currentName }) => currentName === name)?.name ?? name;
+
+export function newRecord(
+  definition: TransactionDefinition,
+  fields: Pick<TransactionRecord, 'id' | 'input' | 'startedBy' | 'traceparent'>,
+  nowMs: number,
+): TransactionRecord {
+  const record: TransactionRecord = {
+    ...fields,
+    name: definition.name,
+    kind: definition.kind,
+    createdMs: nowMs,
+    updatedMs: nowMs,
+    dueMs: nowMs,
+    version: 1,
+    epoch: 0,
+    isLeased: false,
+    failures: 0,
+    steps: definition.steps.map(({ name, kind, pivot }) => ({
+      name,
+      kind,
+      isPivot: pivot,
+      state: 'pending',
+      attempts: 0,
+    })),
+  };
+  markFinalSteps(record, definition);
+  return record;
+}
+
+export const inputOf = (record: TransactionRecord): unknown => record.inputWithDefaults ?? record.input;
 
 /**
  * Marks the steps at the end that have no compensation. Their authors expect no rollback after them, so a
@@ -36,6 +70,12 @@ export function markFinalSteps(
 export function claim(draft: TransactionRecord, nowMs: number, plan: Plan): void {
   draft.epoch += 1;
   markFinalSteps(draft, plan.definition);
+
+  // The defaults are stored, so that one such as a random id is the same for every step.
+  const isNew = draft.version === 1;
+  const input = isNew ? draft.input : withDefaults(plan.definition?.schema, inputOf(draft));
+  if (input !== draft.input) draft.inputWithDefaults = input;
+
   const attemptsMax = stepNamed(plan.definition, currentStep(draft)?.name)?.attemptsMax;
   if (draft.kind === 'saga') resumeSaga(draft, nowMs, attemptsMax);
   else resumeTwoPhase(draft, nowMs);
@@ -50,12 +90,14 @@ export interface Plan {
 /** Skips steps before an attempt at them is stored, so that a crash cannot make them look attempted. */
 export function skipExcluded(draft: TransactionRecord, nowMs: number, plan: Plan): void {
   const { definition } = plan;
-  while (draft.isLeased && draft.decision === undefined) {
+  while (draft.isLeased && draft.decision === undefined && draft.parent?.request === undefined) {
     const step = currentStep(draft);
     const defined = stepNamed(definition, step?.name);
-    if (step?.attempts !== 1 || defined?.when === undefined || (definition && hasDates(definition))) return;
+    if (step?.attempts !== 1 || defined?.when === undefined) return;
+    if (definition && hasDates(definition)) return;
+
     try {
-      const values = { input: copyOf(draft.input), results: storedResults(draft) };
+      const values = { input: copyOf(inputOf(draft)), results: storedResults(definition, draft) };
       if (defined.when(contextWith(plan, draft, step.name, values))) return;
     } catch {
       // The attempt evaluates the condition again, and records the error.
@@ -67,23 +109,11 @@ export function skipExcluded(draft: TransactionRecord, nowMs: number, plan: Plan
 
 /** The context of a step's functions. */
 export async function contextOf(plan: Plan, record: TransactionRecord, step: string): Promise<StepValues> {
-  const input = await decodeOutput(plan.definition?.schema, copyOf(record.input));
+  const input = await decodeOutput(plan.definition?.schema, copyOf(inputOf(record)));
   return contextWith(plan, record, step, { input, results: await resultsOf(plan.definition, record) });
 }
 
-export async function resultsOf(
-  definition: TransactionDefinition | undefined,
-  record: TransactionRecord,
-): Promise<Record<string, unknown>> {
-  const results = storedResults(record);
-  for (const name of Object.keys(results)) {
-    const step = stepNamed(definition, name);
-    results[name] = await decodeOutput(step?.result ?? step?.payload, results[name]);
-  }
-  return results;
-}
-
-interface StepValues {
+export interface StepValues {
   readonly input: unknown;
   readonly results: Record<string, unknown>;
 }
@@ -97,18 +127,3 @@ function contextWith(
   const given = { ...context, input, results, transactionId: id, stepKey: `${id}:${step}` };
   return given;
 }
-
-/** A step that modifies its input or a result must not change what is stored. */
-const copyOf = (json: unknown): unknown => (json === undefined ? undefined : toJsonQuickly(json).json);
-
-function storedResults({ steps }: TransactionRecord): Record<string, unknown> {
-  const results = {};
-  for (const { name, result, lost } of steps) defineResult(results, name, { result: copyOf(result), lost });
-  return results;
-}
-
-/** Dates are restored asynchronously, so the conditions of such a saga are left to the attempt. */
-const hasDates = ({ schema, steps }: TransactionDefinition): boolean =>
-  [schema, ...steps.map(({ result, payload }) => result ?? payload)].some(
-    (each) => 'keepsDates' in Object(each),
-  );

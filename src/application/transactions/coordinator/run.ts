@@ -2,6 +2,10 @@ import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { isOutcomeUnknown } from '../../../storage/database/index.ts';
 import { pauseMsAfter, retryAfterMsOf, settlesWithin } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
+import type { ChildrenPlan } from '../children/define.ts';
+import { answerChild } from '../children/protocol.ts';
+import { ChildrenStep } from '../children/step.ts';
+import type { TreeChange, TreeWriter } from '../children/tree-writer.ts';
 import type { Phase } from '../core/participation.ts';
 import { lease, type TransactionRecord } from '../core/record.ts';
 import {
@@ -10,9 +14,9 @@ import {
   hasBegun,
   mayRefuse,
   mayStillCommit,
-  type Outcome,
   proceed,
   type Reach,
+  type StepOutcome,
   settle,
 } from '../core/saga.ts';
 import { acknowledge, decide, uninformed, type Votes } from '../core/two-phase.ts';
@@ -22,16 +26,18 @@ import { limits } from '../limits.ts';
 import { storable, storableResult } from '../values.ts';
 import { paths, post, type StepRequest, type StepResponse } from '../wire.ts';
 import type { Change, TransactionLog } from './log.ts';
-import { contextOf, skipExcluded, stepNamed } from './plan.ts';
+import { contextOf, inputOf, type StepValues, skipExcluded, stepNamed } from './plan.ts';
+import { valueIn } from './results.ts';
 
 export interface RunParts {
   readonly context: ServiceContext;
   readonly log: TransactionLog;
+  readonly trees: TreeWriter;
   /** Called with every version that the run has stored, and with what the latest attempt threw. */
   stored(record: TransactionRecord, before: TransactionRecord, thrown?: unknown): void;
   isStopped(): boolean;
   /** Whether the next step of this saga is left to another instance. */
-  handsBack(id: string): boolean;
+  handsBack(record: TransactionRecord): boolean;
 }
 
 /** Another coordinator has claimed the transaction. */
@@ -39,6 +45,9 @@ export class Fenced extends Error {}
 
 /** Rolls back a local step whose saga was cancelled while it ran. */
 class Cancelled extends Error {}
+
+const timeoutError = (timeoutMs: number): HoldfastError =>
+  new HoldfastError('deadline_exceeded', `The step did not finish within ${timeoutMs} ms.`);
 
 /**
  * Executes one transaction for as long as this coordinator holds its lease. If a write to the log fails the
@@ -60,7 +69,9 @@ export class Run {
   async execute(): Promise<void> {
     while (this.#record.isLeased && !this.#parts.isStopped()) {
       if (this.#record.kind === 'saga') {
-        const outcome = await this.#attempt();
+        const outcome = this.#record.parent?.request === undefined ? await this.#attempt() : answerChild;
+        // A change of the tree ends this run, and starts a new one for each saga that can go on.
+        if (typeof outcome === 'function') return this.#parts.trees.change(this.#record, outcome);
         if (outcome !== undefined) await this.#store((draft, nowMs) => this.#settle(draft, outcome, nowMs));
       } else if (this.#record.decision === undefined) {
         const votes = await this.#renewing(this.#collectVotes());
@@ -73,7 +84,7 @@ export class Run {
   }
 
   /** Runs or compensates the current step. Returns undefined if the outcome is stored already. */
-  async #attempt(): Promise<Outcome | undefined> {
+  async #attempt(): Promise<StepOutcome | TreeChange | undefined> {
     const current = must(currentStep(this.#record), 'a step of a leased saga');
     const { name, kind } = current;
     this.#thrown = undefined;
@@ -88,41 +99,59 @@ export class Run {
       const reach = reachOf(error);
       return reach === 'unsent' && step.pivot !== true && current.isFinal !== true ? undefined : reach;
     };
-    const failed = (error: unknown): Outcome => {
+    const failed = (error: unknown): StepOutcome => {
       this.#thrown = error;
       const failure = refusalIn(error);
       return failure
         ? { type: 'refused', failure, isConclusive: step.isRefusalConclusive }
         : { type: 'failed', error: errorText(error), attemptsMax, reach: reachIn(error) };
     };
-    const invoke = async (context: object): Promise<Outcome> => {
+    const invoke = async (context: object): Promise<StepOutcome> => {
       const returned = await code?.(context);
       return { type: 'done', ...(decision === undefined && (await storableResult(step.result, returned))) };
     };
-    let given: object;
+
+    let given: StepValues;
     try {
       given = await this.#contextOf(name);
       const isOpen = decision === undefined && !hasBegun(current);
       if (isOpen && step.when !== undefined && !step.when(given)) return { type: 'skipped' };
       if (step.waitMs !== undefined) return { type: 'wait', untilMs: this.#waitEndMs(step, given) };
     } catch (error) {
-      return { ...failed(error), reach: 'unsent' } as Outcome;
+      return { ...failed(error), reach: 'unsent' } as StepOutcome;
     }
+
+    if (step.children !== undefined) return this.#runChildren(step.children, given, failed);
     if (kind === 'remote') {
       const response = await this.#renewing(this.#send(name, decision === 'abort' ? 'compensate' : 'run'));
       return response.type === 'failed' ? { ...response, attemptsMax } : response;
     }
     if (code === undefined) return { type: 'done' };
     if (kind === 'local') return this.#commitLocally((tx) => invoke({ ...given, tx }), failed);
-    const value = (): Outcome =>
-      failed(new HoldfastError('deadline_exceeded', `The step did not finish within ${timeoutMs} ms.`));
+    const value = (): StepOutcome => failed(timeoutError(timeoutMs));
     return this.#renewing(invoke(given).catch(failed), { ms: timeoutMs, value });
   }
 
+  #runChildren(
+    plan: ChildrenPlan,
+    given: StepValues,
+    failed: (error: unknown) => StepOutcome,
+  ): Promise<StepOutcome | TreeChange> {
+    const { context, log } = this.#parts;
+    const evaluate = async <T>(work: () => Promise<T>): Promise<T | StepOutcome> => {
+      const result = work().catch(failed);
+      const isInTime = await settlesWithin(context.host.clock, result, limits.stepTimeoutMs);
+      return isInTime ? result : failed(timeoutError(limits.stepTimeoutMs));
+    };
+
+    const step = new ChildrenStep({ context, log, parent: this.#record, plan, given, evaluate });
+    return this.#renewing(step.attempt());
+  }
+
   async #commitLocally(
-    invoke: (tx: unknown) => Promise<Outcome>,
-    failed: (error: unknown) => Outcome,
-  ): Promise<Outcome | undefined> {
+    invoke: (tx: unknown) => Promise<StepOutcome>,
+    failed: (error: unknown) => StepOutcome,
+  ): Promise<StepOutcome | undefined> {
     const { context, log } = this.#parts;
     // On SQLite a renewal would need the very lock that the transaction is about to get.
     const hooks = log.isSqlite
@@ -153,10 +182,10 @@ export class Run {
     return undefined;
   }
 
-  #settle(draft: TransactionRecord, outcome: Outcome, nowMs: number): void {
+  #settle(draft: TransactionRecord, outcome: StepOutcome, nowMs: number): void {
     settle(draft, outcome, nowMs, outcome.type === 'done' ? undefined : this.#pauseMs(draft));
     skipExcluded(draft, nowMs, { context: this.#parts.context, definition: this.#definition });
-    if (draft.isLeased && this.#parts.handsBack(draft.id)) handBack(draft, nowMs);
+    if (draft.isLeased && this.#parts.handsBack(draft)) handBack(draft, nowMs);
   }
 
   /** The pause after a failure of the current step, or undefined for the default. */
@@ -230,7 +259,7 @@ export class Run {
         ? undefined
         : step.input
           ? step.input(await this.#contextOf(name))
-          : record.input;
+          : inputOf(record);
       const json: StepRequest = {
         ...{ coordinator: context.name, log: log.id, id: record.id, step: name, phase },
         action: step.action ?? name,
@@ -251,14 +280,14 @@ export class Run {
     }
   }
 
-  async #contextOf(step: string): Promise<object> {
+  async #contextOf(step: string): Promise<StepValues> {
     const { id, decision, cause } = this.#record;
     const plan = { context: this.#parts.context, definition: this.#definition };
     const given = await contextOf(plan, this.#record, step);
     if (decision !== 'abort') return given;
-    // The descriptor avoids the getter of a result that could not be stored, which then reads as undefined.
-    const result: unknown = Object.getOwnPropertyDescriptor(given.results, step)?.value;
-    return { ...given, result, cause, compensationKey: `${id}:${step}:compensation` };
+
+    const result = valueIn(given.results, must(this.#stepNamed(step), 'the step to compensate'));
+    return Object.assign(given, { result, cause, compensationKey: `${id}:${step}:compensation` });
   }
 
   #stepNamed(name: string | undefined): StepDefinition | undefined {

@@ -1,6 +1,8 @@
 import { AssertionFailure } from '../../../foundation/std/index.ts';
 import { CallContext, runInContext } from '../../../network/calls/index.ts';
 import { drainWithService, Poller, settlesWithin } from '../../background/index.ts';
+import { rootIdOf } from '../children/rows.ts';
+import { TreeWriter } from '../children/tree-writer.ts';
 import { stateOf, type TransactionRecord } from '../core/record.ts';
 import { currentStep } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
@@ -49,8 +51,15 @@ export class Scheduler {
     this.#parts = {
       ...options,
       stored: (record, before, thrown) => this.#stored(record, before, thrown),
+      trees: new TreeWriter({
+        context,
+        log,
+        claimAll: (drafts, nowMs) => this.#claimAll(drafts, nowMs),
+        stored: (record, before) => this.#stored(record, before),
+        run: (record) => this.run(record),
+      }),
       isStopped: () => this.#state === 'closed',
-      handsBack: (id) => this.#state !== 'open' && !options.isAwaited(id),
+      handsBack: (record) => this.#state !== 'open' && !options.isAwaited(rootIdOf(record)),
     };
     // A run gives its lease up when its step ends.
     this.#drain = drainWithService(context, { finish: () => this.#finish(), release: async () => {} });
@@ -167,10 +176,20 @@ export class Scheduler {
     }
   }
 
+  #claimAll(drafts: readonly TransactionRecord[], nowMs: number): readonly TransactionRecord[] {
+    const { context, definitions, isAwaited } = this.#options;
+    const claimed = drafts
+      .filter((draft) => this.#state === 'open' || isAwaited(rootIdOf(draft)))
+      .slice(0, Math.max(0, limits.runsMax - this.#runs.size));
+
+    for (const draft of claimed) claim(draft, nowMs, { context, definition: definitions.get(draft.name) });
+    return claimed;
+  }
+
   #stored(record: TransactionRecord, before: TransactionRecord, thrown?: unknown): void {
     const { context, stored } = this.#options;
     const { name, dueMs, isLeased, finishedMs } = record;
-    if (finishedMs !== undefined) this.#countFinished(name, stateOf(record));
+    if (finishedMs !== undefined && record.parent === undefined) this.#countFinished(name, stateOf(record));
     else if (!isLeased && dueMs !== null) this.#poller.within(dueMs - record.updatedMs);
     logChange(context.log, record, before, thrown);
     stored(record);

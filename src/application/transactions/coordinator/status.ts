@@ -28,7 +28,10 @@ export interface TransactionDetails extends TransactionStatus {
   readonly steps: readonly (TransactionStatus['steps'][number] & {
     readonly compensationAttempts?: number | undefined;
     readonly error?: string | undefined;
+    readonly children?: ChildrenProgress | undefined;
   })[];
+  /** For a child: the saga that runs it, and its position among the items or the rounds. */
+  readonly parent?: { readonly id: string; readonly position: number } | undefined;
   readonly decision?: 'commit' | 'abort' | undefined;
   /** Why the transaction was aborted. */
   readonly cause?: string | undefined;
@@ -46,6 +49,17 @@ export interface TransactionDetails extends TransactionStatus {
   readonly resolutions?: readonly Resolution[] | undefined;
 }
 
+/** The counts of a step's children, and the details of a few: the failed, the active and the latest. */
+export interface ChildrenProgress {
+  readonly total: number;
+  readonly started: number;
+  readonly active: number;
+  readonly committed: number;
+  readonly failed: number;
+  readonly compensated: number;
+  readonly shown: readonly TransactionDetails[];
+}
+
 export function detailsOf(record: TransactionRecord): TransactionDetails {
   const { id, name, kind, decision, startedBy, createdMs, updatedMs } = record;
   return {
@@ -53,6 +67,7 @@ export function detailsOf(record: TransactionRecord): TransactionDetails {
     steps: record.steps.map(({ name, state, attempts, compensationAttempts, error }) => {
       return { name, state, attempts, compensationAttempts, error };
     }),
+    parent: record.parent && { id: record.parent.id, position: record.parent.position },
     cause: record.cause?.message,
     traceId: parseTraceparent(record.traceparent, undefined)?.traceId,
     nextMs: record.isLeased ? undefined : (record.dueMs ?? undefined),

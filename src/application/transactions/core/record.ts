@@ -11,6 +11,9 @@ export interface TransactionRecord {
   readonly name: string;
   readonly kind: '2pc' | 'saga';
   readonly input: unknown;
+  /** The input that steps get, if a later release has added fields with defaults to its schema. */
+  inputWithDefaults?: unknown;
+  readonly parent?: ParentLink | undefined;
   /** The plan is fixed at the start, so a deployment that adds steps affects only later transactions. */
   readonly steps: StepRecord[];
   readonly startedBy?: string | undefined;
@@ -29,7 +32,7 @@ export interface TransactionRecord {
    * When any coordinator may claim the transaction; null if only a signal continues it, or it is finished.
    */
   dueMs: number | null;
-  /** Written once, except as `mayStillCommit` says. A saga is compensated after `abort`. */
+  /** Written once, except in a child and as `mayStillCommit` says. A saga is compensated after `abort`. */
   decision?: 'commit' | 'abort';
   /** Why the transaction was aborted. */
   cause?: Failure;
@@ -43,6 +46,21 @@ export interface TransactionRecord {
   finishedMs?: number;
 }
 
+/** A child's place in its family, and what it has agreed with it. */
+export interface ParentLink {
+  readonly id: string;
+  readonly rootId: string;
+  readonly familyId: string;
+  readonly position: number;
+  /** Set while the child holds its lease in order to ask its family, and not for an attempt. */
+  request?: 'pivot' | 'abort' | 'report' | undefined;
+  isPivotGranted?: boolean;
+  /** Until this is set, the child's decision to abort is only a request. */
+  isAbortGranted?: boolean;
+  /** The parent was past its pivot when the child started, so refusals are retried. */
+  mustSucceed?: boolean;
+}
+
 /** What an operator has decided about a step, and why. */
 export interface Resolution {
   readonly action: 'skip' | 'commit' | 'abort';
@@ -51,7 +69,7 @@ export interface Resolution {
   readonly atMs: number;
 }
 
-export type StepKind = 'step' | 'local' | 'remote' | 'sleep' | 'signal' | 'participant';
+export type StepKind = 'step' | 'local' | 'remote' | 'sleep' | 'signal' | 'participant' | 'children';
 
 export type StepState =
   | 'pending'
@@ -71,7 +89,10 @@ export type StepState =
 export interface StepRecord {
   readonly name: string;
   readonly kind: StepKind;
-  readonly isPivot?: boolean | undefined;
+  /** A step with children is a pivot for as long as one of them is past its own. */
+  isPivot?: boolean | undefined;
+  /** Set once the step's children are stored. */
+  familyId?: string;
   /** The step is one of those at the end of the saga that have no compensation: see `markFinalSteps`. */
   isFinal?: boolean;
   state: StepState;
@@ -118,11 +139,17 @@ export function stateOf(record: TransactionRecord): TransactionState {
   if (finishedMs !== undefined && steps.some(({ state }) => state === 'abandoned')) return 'abandoned';
   if (decision === 'abort') return kind === 'saga' && finishedMs === undefined ? 'compensating' : 'aborted';
   if (record.isCancelled === true) return 'compensating';
-  return steps.some(({ state }) => state === 'waiting') ? 'waiting' : 'running';
+
+  const isUnstartedChild = record.epoch === 0 && record.dueMs === null;
+  return isUnstartedChild || steps.some(({ state }) => state === 'waiting') ? 'waiting' : 'running';
 }
 
-export const draftOf = (record: TransactionRecord): TransactionRecord => ({
+/** Returns a copy of the record that becomes its next version. */
+export const draftOf = (record: TransactionRecord, nowMs: number): TransactionRecord => ({
   ...record,
+  version: record.version + 1,
+  updatedMs: nowMs,
+  parent: record.parent && { ...record.parent },
   steps: record.steps.map((step) => ({ ...step })),
 });
 
@@ -154,8 +181,8 @@ export function wake(record: TransactionRecord, nowMs: number): void {
   if (!record.isLeased && record.finishedMs === undefined) record.dueMs = nowMs;
 }
 
-export const isPastPivot = ({ steps }: TransactionRecord): boolean =>
-  steps.some(({ isPivot, attempts }) => isPivot === true && attempts > 0);
+export const isPastPivot = ({ steps, parent }: TransactionRecord): boolean =>
+  parent?.mustSucceed === true || steps.some(({ isPivot, attempts }) => isPivot === true && attempts > 0);
 
 /**
  * Whether the step may have had an effect that nothing compensates. For a remote step, the participant knows
@@ -173,8 +200,12 @@ export const isPastFinalStep = ({ steps, isLeased }: TransactionRecord): boolean
       (state === 'done' || isInDoubt === true || (state === 'running' && isLeased && kind !== 'local')),
   );
 
+/** A child is cancelled only through its parent. */
 export const mayCancel = (record: TransactionRecord): boolean =>
-  record.decision === undefined && !isPastPivot(record) && !isPastFinalStep(record);
+  record.parent === undefined &&
+  record.decision === undefined &&
+  !isPastPivot(record) &&
+  !isPastFinalStep(record);
 
 export const cancellation: Failure = { code: 'aborted', message: 'The transaction was cancelled.' };
 

@@ -1,6 +1,6 @@
 /** How an operator resolves a saga that cannot end by itself. Each resolution is recorded in the saga. */
 import { mayCancel, park, type Resolution, type TransactionRecord } from './record.ts';
-import { abort, currentStep, hasEffectForGood } from './saga.ts';
+import { abandon, abort, currentStep, hasEffectForGood } from './saga.ts';
 
 /** Whether the saga has a failing step or compensation that a cancellation would not end. */
 export const maySkip = (record: TransactionRecord): boolean =>
@@ -10,6 +10,8 @@ export const maySkip = (record: TransactionRecord): boolean =>
 export function mayAbort(record: TransactionRecord): boolean {
   const step = currentStep(record);
   if (!maySkip(record) || record.decision !== undefined || step === undefined) return false;
+  if (step.kind === 'children' || record.parent?.mustSucceed === true) return false;
+
   const earlier = record.steps.slice(0, record.steps.indexOf(step));
   return (
     (step.isPivot === true || hasEffectForGood(step)) && !earlier.some(({ isPivot }) => isPivot === true)
@@ -30,9 +32,7 @@ export function resolve(record: TransactionRecord, resolution: Resolution): stri
       step: step.name,
     });
   } else if (record.decision === 'abort') {
-    step.state = 'abandoned';
-    const message = `The transaction has failed, and its step ${step.name} could not be compensated.`;
-    record.cause = { code: 'unknown', message, step: step.name };
+    abandon(record, step);
   } else step.state = 'skipped';
   step.hasEffect = false;
   record.failures = 0;

@@ -13,6 +13,7 @@ import {
   hasLastingEffect,
   isPastPivot,
   lease,
+  type ParentLink,
   park,
   type StepRecord,
   type TransactionRecord,
@@ -22,11 +23,13 @@ import {
 /** `unsent`: the attempt had no effect. `cut off`: it was still in flight when it ended. */
 export type Reach = 'unsent' | 'cut off';
 
-export type Outcome =
+export type StepOutcome =
   | ({ readonly type: 'done' } & Pick<StepRecord, 'result' | 'lost'>)
   /** The last step has taken effect after all, and its participant cannot compensate it. */
   | ({ readonly type: 'kept' } & Pick<StepRecord, 'result' | 'lost'>)
   | { readonly type: 'skipped' }
+  /** The compensation of a step with children is over, and an effect of one of them remains. */
+  | { readonly type: 'abandoned' }
   | { readonly type: 'wait'; readonly untilMs: number | null }
   /**
    * The step refused, and this attempt had no effect. If the refusal is conclusive, no earlier attempt had
@@ -61,11 +64,21 @@ export function currentStep({ decision, steps }: TransactionRecord): StepRecord 
 
 /** Whether a refusal of the current step aborts the saga. After the pivot it is retried like any failure. */
 export function mayRefuse(record: TransactionRecord): boolean {
-  return record.decision === undefined && (!isPastPivot(record) || currentStep(record)?.isPivot === true);
+  if (record.decision !== undefined || record.parent?.mustSucceed === true) return false;
+  if (!isPastPivot(record)) return true;
+
+  const firstPivot = record.steps.find(({ isPivot }) => isPivot === true);
+  return firstPivot === currentStep(record) && firstPivot?.kind !== 'children';
 }
 
 /** Continues a saga that is new, due, or whose owner's lease has expired. */
 export function resume(record: TransactionRecord, nowMs: number, attemptsMax?: number): void {
+  // A parent or a child that was only consulting its family has made no attempt.
+  if (record.parent?.request !== undefined || currentStep(record)?.kind === 'children') {
+    proceed(record, nowMs);
+    return;
+  }
+
   if (record.isLeased) {
     fail(record, interruption, 'cut off');
     record.interruptions = (record.interruptions ?? 0) + 1;
@@ -94,7 +107,7 @@ function holdBack(record: TransactionRecord, nowMs: number, ownMax: number | und
   }
 }
 
-const isCancelling = ({ isCancelled, decision }: TransactionRecord): boolean =>
+export const isCancelling = ({ isCancelled, decision }: TransactionRecord): boolean =>
   isCancelled === true && decision === undefined;
 
 /** Whether the saga was given up at a last remote step, which may yet turn out to have completed it. */
@@ -110,7 +123,12 @@ export function mayStillCommit({ decision, isCancelled, steps }: TransactionReco
 }
 
 /** Applies the outcome of the attempt at the current step. `pauseMs` replaces the default backoff. */
-export function settle(record: TransactionRecord, outcome: Outcome, nowMs: number, pauseMs?: number): void {
+export function settle(
+  record: TransactionRecord,
+  outcome: StepOutcome,
+  nowMs: number,
+  pauseMs?: number,
+): void {
   const step = must(currentStep(record), 'a step that was attempted');
   const failuresBefore = record.failures;
   delete record.interruptions;
@@ -119,6 +137,8 @@ export function settle(record: TransactionRecord, outcome: Outcome, nowMs: numbe
     record.decision = 'commit';
     delete record.cause;
     complete(record, step, { ...outcome, type: 'done' });
+  } else if (outcome.type === 'abandoned') {
+    abandon(record, step);
   } else if (outcome.type === 'wait') {
     step.untilMs = outcome.untilMs;
   } else if (outcome.type === 'done' || outcome.type === 'skipped') {
@@ -170,7 +190,12 @@ export function signal(
 export function proceed(record: TransactionRecord, nowMs: number): void {
   if (isCancelling(record)) abort(record, admitting(record, cancellation), 'cancelled');
   const step = currentStep(record);
-  if (step === undefined) {
+  const { parent } = record;
+  if (parent !== undefined) parent.request = requestBefore(step, record, parent);
+
+  if (parent?.request !== undefined) {
+    lease(record, nowMs);
+  } else if (step === undefined) {
     record.decision ??= 'commit';
     finish(record, nowMs);
   } else if (record.decision === 'abort') {
@@ -191,8 +216,33 @@ export function proceed(record: TransactionRecord, nowMs: number): void {
   }
 }
 
+/** What a child has to ask its family before it goes on to `step`. */
+function requestBefore(
+  step: StepRecord | undefined,
+  { decision }: TransactionRecord,
+  link: ParentLink,
+): ParentLink['request'] {
+  if (decision === 'abort' && !link.isAbortGranted) return 'abort';
+  if (step === undefined) return 'report';
+
+  // The children of a step ask for themselves.
+  const cannotBeUndone = step.kind !== 'children' && (step.isPivot === true || step.isFinal === true);
+  return decision === undefined && cannotBeUndone && !link.isPivotGranted ? 'pivot' : undefined;
+}
+
+/** Gives up the compensation of a step. */
+export function abandon(record: TransactionRecord, step: StepRecord): void {
+  const message = `The transaction has failed, and its step ${step.name} could not be compensated.`;
+  record.cause = { code: 'unknown', message, step: step.name };
+  record.failures = 0;
+  step.state = 'abandoned';
+  step.hasEffect = false;
+}
+
 /** Withdraws the attempt that `proceed` has announced, so that any coordinator can make it at once. */
 export function handBack(record: TransactionRecord, nowMs: number): void {
+  if (record.parent?.request !== undefined) return;
+
   const step = must(currentStep(record), 'a step of a leased saga');
   if (record.decision === 'abort') {
     step.compensationAttempts = (step.compensationAttempts ?? 1) - 1;
@@ -232,7 +282,7 @@ function admitting({ steps }: TransactionRecord, cause: Failure): Failure {
 function complete(
   record: TransactionRecord,
   step: StepRecord,
-  outcome: Extract<Outcome, { type: 'done' | 'skipped' }>,
+  outcome: Extract<StepOutcome, { type: 'done' | 'skipped' }>,
 ): void {
   record.failures = 0;
   if (outcome.type === 'skipped') {

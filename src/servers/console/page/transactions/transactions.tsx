@@ -8,6 +8,7 @@ import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { Table } from '../parts/table.tsx';
 import { goTo, useQuery, withParameter } from '../place.ts';
+import { ChildTree, pathOfSaga } from './children.tsx';
 import { Resolve } from './resolve.tsx';
 
 const states = ['stuck', 'running', 'waiting', 'compensating', 'committed', 'aborted', 'abandoned'];
@@ -140,7 +141,8 @@ function Chosen({ id, service }: Pick<ListedTransaction, 'id' | 'service'>) {
         State: {state}
         {state === 'stuck' && decision !== undefined && ` after the decision to ${decision}`}. {cause}{' '}
         {nextMs !== undefined && `Resumes at ${dateAndTime(nextMs)}. `}
-        {traceId !== undefined && <Link to={`/requests/${traceId}`}>View trace</Link>}
+        {traceId !== undefined && <Link to={`/requests/${traceId}`}>View trace</Link>}{' '}
+        {data.parent !== undefined && <Link to={pathOfSaga(service, data.parent.id)}>View parent</Link>}
       </p>
       <p className="actions">
         <button type="button" disabled={!mayRetry} onClick={act('retry', `Retrying ${name}.`)}>
@@ -166,6 +168,7 @@ function Chosen({ id, service }: Pick<ListedTransaction, 'id' | 'service'>) {
           </tr>
         ))}
       </Table>
+      <ChildTree saga={data} service={service} />
     </section>
   );
 }

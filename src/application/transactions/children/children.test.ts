@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { newSqlite } from '../../../storage/database/testing/index.ts';
+import { defineSaga } from '../index.ts';
+import { childrenAcceptance } from './testing/acceptance.ts';
+
+childrenAcceptance(newSqlite);
+
+it('names the mistakes in a step with children', () => {
+  const saga = defineSaga('leaf').sleep('rest', 1);
+  const parent = defineSaga('parent');
+  const nest = (depth) => (depth === 1 ? saga : parent.child('inner', { saga: nest(depth - 1) }));
+
+  expect(() => parent.each('a', { saga, items: [1] })).toThrow('needs a function for items');
+  expect(() => parent.each('a', { saga, items: Array, concurrency: 0 })).toThrow('from 1 to 1000');
+  expect(() => parent.repeat('a', { saga })).toThrow('needs a function for until');
+  expect(() => parent.child('a', { saga: 'leaf' })).toThrow('needs a saga from defineSaga');
+  expect(() => parent.child('a', { saga, pivot: true })).toThrow('has no option pivot');
+  expect(nest(8).steps).toHaveLength(1);
+  expect(() => nest(9)).toThrow('more than 8 deep');
+});

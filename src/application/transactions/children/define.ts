@@ -1,0 +1,99 @@
+/** The steps that run other sagas: `each`, `repeat` and `child`. */
+import { checkWholeNumber, refuseDefinition, unknownOptions } from '../../background/index.ts';
+import type { Failure } from '../core/record.ts';
+import type { StepOptions, TransactionDefinition } from '../define.ts';
+import { limits } from '../limits.ts';
+
+type Awaitable<Value> = Value | Promise<Value>;
+
+interface ChildrenOptions<Context, Input, Results>
+  extends Pick<StepOptions<Context>, 'when' | 'formerName'> {
+  readonly saga: TransactionDefinition<Input, Results>;
+}
+
+export interface EachOptions<Context, Input, Results, Collects>
+  extends ChildrenOptions<Context, Input, Results> {
+  /** The input of each child. It is evaluated until the children are stored, and not again. */
+  items(context: Context): Awaitable<readonly NoInfer<Input>[]>;
+  /** Children that have started and not ended, in all instances together. The default is 10. */
+  readonly concurrency?: number | undefined;
+  /** A child that fails is compensated alone, and the others go on. Each result is then a `SettledChild`. */
+  readonly collectFailures?: Collects | undefined;
+}
+
+interface Round<Last> {
+  /** The results of the latest child. */
+  readonly last: Last;
+  /** How many children have run. */
+  readonly round: number;
+}
+
+export interface RepeatOptions<Context, Input, Results> extends ChildrenOptions<Context, Input, Results> {
+  /** The input of the next child; by default that of the parent. */
+  input?(context: Context & Round<NoInfer<Results> | undefined>): Awaitable<NoInfer<Input>>;
+  /** Ends the loop. It is evaluated after each child. */
+  until(context: Context & Round<NoInfer<Results>>): Awaitable<boolean>;
+}
+
+export interface ChildOptions<Context, Input, Results> extends ChildrenOptions<Context, Input, Results> {
+  /** The input of the child; by default that of the parent. */
+  input?(context: Context): Awaitable<NoInfer<Input>>;
+}
+
+/** The result of one child with `collectFailures`, in the form of `Promise.allSettled`. */
+export type SettledChild<Results> =
+  | { readonly status: 'fulfilled'; readonly value: Results }
+  | { readonly status: 'rejected'; readonly reason: Failure };
+
+/** The options of any of the three steps, without their types. `child` is a loop of one round. */
+export interface ChildrenPlan {
+  readonly saga: TransactionDefinition;
+  readonly items?: (context: object) => unknown;
+  readonly input?: (context: object) => unknown;
+  readonly until?: (context: object) => unknown;
+  readonly concurrency?: number | undefined;
+  readonly collectFailures?: boolean | undefined;
+}
+
+const ownOptions = {
+  each: ['items', 'concurrency', 'collectFailures'],
+  repeat: ['input', 'until'],
+  child: ['input'],
+} as const;
+
+export type ChildrenMethod = keyof typeof ownOptions;
+
+/** Throws `invalid_argument` for a mistake. */
+export function checkChildren(subject: string, method: ChildrenMethod, plan: ChildrenPlan): void {
+  const [unknown] = unknownOptions(subject, plan ?? {}, [
+    'saga',
+    ...ownOptions[method],
+    'when',
+    'formerName',
+  ]);
+  if (unknown !== undefined) refuseDefinition(unknown);
+  if (plan?.saga?.kind !== 'saga') refuseDefinition(`${subject} needs a saga from defineSaga.`);
+
+  const required = {
+    items: method === 'each',
+    until: method === 'repeat',
+    input: plan.input !== undefined,
+  };
+  for (const option of ['items', 'until', 'input'] as const) {
+    const isMissing = required[option] && typeof plan[option] !== 'function';
+    if (isMissing) refuseDefinition(`${subject} needs a function for ${option}.`);
+  }
+
+  checkWholeNumber(`${subject}: concurrency`, plan.concurrency ?? 1, limits.childConcurrencyMax);
+  if (depthOf(plan.saga) >= limits.nestingMax) {
+    refuseDefinition(
+      `${subject} nests sagas more than ${limits.nestingMax} deep: merge some of the levels.`,
+    );
+  }
+}
+
+export const childSagasOf = ({ steps }: TransactionDefinition): TransactionDefinition[] =>
+  steps.flatMap(({ children }) => children?.saga ?? []);
+
+const depthOf = (saga: TransactionDefinition): number =>
+  1 + Math.max(0, ...childSagasOf(saga).map(depthOf));

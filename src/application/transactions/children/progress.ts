@@ -1,0 +1,64 @@
+import { bookkeeping, type Queryable } from '../../../storage/database/index.ts';
+import type { TransactionLog } from '../coordinator/log.ts';
+import { type ChildrenProgress, detailsOf, type TransactionDetails } from '../coordinator/status.ts';
+import type { Family } from '../core/family.ts';
+import type { TransactionRecord } from '../core/record.ts';
+import { limits } from '../limits.ts';
+import { readChildren, readFamily } from './rows.ts';
+
+/** The details of a saga with those of some of its descendants. Each level shows fewer children. */
+export async function detailsWithChildren(
+  log: TransactionLog,
+  database: Queryable,
+  record: TransactionRecord,
+  shownMax: number = limits.shownChildrenMax,
+): Promise<TransactionDetails> {
+  const details = detailsOf(record);
+  const steps: TransactionDetails['steps'][number][] = [];
+
+  for (const [index, step] of details.steps.entries()) {
+    const familyId = record.steps[index]?.familyId;
+    if (familyId === undefined || !log.hasChildren) {
+      steps.push(step);
+      continue;
+    }
+
+    const family = await readFamily(log, bookkeeping(database), familyId);
+    const shown: TransactionDetails[] = [];
+    for (const child of await readChildren(log, familyId, shownPositions(family, shownMax))) {
+      shown.push(await detailsWithChildren(log, database, child, Math.floor(shownMax / 3)));
+    }
+    steps.push({ ...step, children: { ...countsOf(family), shown } });
+  }
+  return { ...details, steps };
+}
+
+/** The first child that failed, those that have been active the longest, and then the latest. */
+function shownPositions({ firstFailedPosition, active, startedCount }: Family, count: number): number[] {
+  const latest = Array.from(
+    { length: Math.min(count, startedCount) },
+    (_, index) => startedCount - 1 - index,
+  );
+  const positions = new Set([firstFailedPosition ?? [], active, latest].flat());
+  return [...positions].slice(0, count).sort((a, b) => a - b);
+}
+
+function countsOf(family: Family): Omit<ChildrenProgress, 'shown'> {
+  const {
+    total,
+    startedCount,
+    committedCount,
+    failedCount,
+    active,
+    compensatedFrom = startedCount,
+  } = family;
+  const compensatingCount = active.filter((position) => position >= compensatedFrom).length;
+  return {
+    total,
+    started: startedCount,
+    active: active.length,
+    committed: committedCount,
+    failed: failedCount,
+    compensated: startedCount - compensatedFrom - compensatingCount,
+  };
+}

@@ -1,0 +1,176 @@
+/**
+ * How a parent and its children agree. A child asks its family before it takes a step that cannot be undone,
+ * before it aborts, and when it has ended. The answers are given under the lock of the whole tree, so a pivot
+ * in one child and an abort in another are always ordered: whichever asks first wins.
+ */
+import { must } from '../../../foundation/std/index.ts';
+import {
+  abortParent,
+  cancelChild,
+  denyAbort,
+  hasIrreversibleEffect,
+  linkOf,
+  waitForChildren,
+} from '../core/child.ts';
+import {
+  type Family,
+  hasCompensatedAll,
+  hasRunAll,
+  isPinned,
+  recordEnd,
+  recordFailure,
+  takeToCompensate,
+  takeToStart,
+} from '../core/family.ts';
+import { cancellation, finish, park, stateOf, type TransactionRecord, wake } from '../core/record.ts';
+import { isCancelling } from '../core/saga.ts';
+import type { SagaTree } from './tree.ts';
+
+/** Answers the request of a child, and leaves it due unless it has to wait. */
+export async function answerChild(tree: SagaTree, child: TransactionRecord): Promise<void> {
+  const link = linkOf(child);
+  const { request } = link;
+  link.request = undefined;
+  park(child, tree.nowMs);
+  if (isCancelling(child)) return;
+
+  const family = await tree.family(link.familyId);
+  if (request === 'pivot') await answerPivot(tree, child, family);
+  else if (request === 'report') await takeReport(tree, child, family);
+  else if (!link.isAbortGranted) await answerAbort(tree, child, family);
+}
+
+/** Lets a parent wait for its children, or for their compensation if it is aborted. */
+export async function awaitFamily(
+  tree: SagaTree,
+  parent: TransactionRecord,
+  family: Family,
+): Promise<void> {
+  tree.families.set(family.id, family);
+  waitForChildren(parent, family.id);
+
+  if (isCancelling(parent)) {
+    family.isStopped = true;
+    wake(parent, tree.nowMs);
+  } else if (parent.decision === 'abort' && family.compensatedFrom === undefined) {
+    family.isStopped = true;
+    family.compensatedFrom = family.startedCount;
+    for (const child of await tree.childrenAt(family, family.active)) cancelChild(child, tree.nowMs);
+  }
+}
+
+/** Fills a family's free places, and wakes its parent when nothing is left to do. */
+export async function advanceFamily(tree: SagaTree, family: Family): Promise<void> {
+  const starting = tree.isCompensating ? [] : takeToStart(family);
+  for (const child of await tree.childrenAt(family, starting)) {
+    // The answers are known already, so the child need not ask.
+    linkOf(child).isPivotGranted = family.isIrreversible;
+    linkOf(child).mustSucceed = family.isIrreversible && !family.collectsFailures;
+    wake(child, tree.nowMs);
+  }
+
+  for (const child of await tree.childrenAt(family, takeToCompensate(family)))
+    cancelChild(child, tree.nowMs);
+
+  const isOver = family.isStopped ? hasCompensatedAll(family) : hasRunAll(family);
+  if (isOver) wake(await tree.parentOf(family), tree.nowMs);
+}
+
+async function answerPivot(tree: SagaTree, child: TransactionRecord, family: Family): Promise<void> {
+  if (await stopIfAborted(tree, family)) return cancelChild(child, tree.nowMs);
+
+  linkOf(child).isPivotGranted = true;
+  await setPin(tree, child, 'held');
+}
+
+/** Returns whether an ancestor is aborted or cancelled. If so, the sagas in between are aborted too. */
+async function stopIfAborted(tree: SagaTree, family: Family): Promise<boolean> {
+  if (family.isStopped) return true;
+  if (isPinned(family)) return false;
+
+  const parent = await tree.parentOf(family);
+  const outer = parent.parent && (await tree.family(parent.parent.familyId));
+  const isAborted =
+    parent.isCancelled === true ||
+    parent.decision === 'abort' ||
+    (outer !== undefined && (await stopIfAborted(tree, outer)));
+  if (!isAborted) return false;
+
+  family.isStopped = true;
+  abortParent(parent, cancellation, tree.nowMs);
+  return true;
+}
+
+async function answerAbort(tree: SagaTree, child: TransactionRecord, family: Family): Promise<void> {
+  const link = linkOf(child);
+  if (!hasIrreversibleEffect(child)) {
+    link.isPivotGranted = false;
+    await setPin(tree, child, 'released');
+  } else if (family.collectsFailures) {
+    await setPin(tree, child, 'permanent');
+  }
+
+  link.isAbortGranted = family.collectsFailures || (await abortUpwards(tree, child, child));
+  if (!link.isAbortGranted) denyAbort(child, tree.nowMs);
+}
+
+/**
+ * Aborts the ancestors of `member`, up to the root or to one whose failure is collected. Returns false, and
+ * changes nothing, if any of them is past a pivot.
+ */
+async function abortUpwards(
+  tree: SagaTree,
+  member: TransactionRecord,
+  refuser: TransactionRecord,
+): Promise<boolean> {
+  if (hasIrreversibleEffect(member)) return false;
+  if (member.parent === undefined) return true;
+
+  const family = await tree.family(member.parent.familyId);
+  if (family.collectsFailures || family.isStopped) return true;
+  if (isPinned(family)) return false;
+
+  const parent = await tree.parentOf(family);
+  if (!(await abortUpwards(tree, parent, refuser))) return false;
+
+  family.isStopped = true;
+  recordFailure(family, member.parent.position);
+  abortParent(parent, must(refuser.cause, 'the cause of an abort'), tree.nowMs);
+  return true;
+}
+
+async function takeReport(tree: SagaTree, child: TransactionRecord, family: Family): Promise<void> {
+  const link = linkOf(child);
+  child.decision ??= 'commit';
+  finish(child, tree.nowMs);
+
+  // A release may make a step final after it has run. Without a grant it still counts as compensable.
+  const wasGranted = family.pivotHolders.includes(link.position);
+  await setPin(tree, child, wasGranted && hasIrreversibleEffect(child) ? 'permanent' : 'released');
+
+  if (stateOf(child) === 'abandoned') family.hasAbandoned = true;
+  recordEnd(family, link.position, child.decision === 'commit');
+}
+
+/** Records whether a child pins its family. A pinned family makes its step a pivot, in every ancestor. */
+async function setPin(
+  tree: SagaTree,
+  child: TransactionRecord,
+  pin: 'held' | 'released' | 'permanent',
+): Promise<void> {
+  const { familyId, position } = linkOf(child);
+  const family = await tree.family(familyId);
+  const wasPinned = isPinned(family);
+
+  family.pivotHolders = family.pivotHolders.filter((each) => each !== position);
+  if (pin === 'held') family.pivotHolders.push(position);
+  if (pin === 'permanent') family.isIrreversible = true;
+  if (isPinned(family) === wasPinned) return;
+
+  const parent = await tree.parentOf(family);
+  for (const step of parent.steps) {
+    if (step.familyId === familyId) step.isPivot = isPinned(family);
+  }
+  if (parent.parent !== undefined)
+    await setPin(tree, parent, hasIrreversibleEffect(parent) ? 'held' : 'released');
+}

@@ -1,0 +1,53 @@
+import type { FieldProblem } from '../../../foundation/schema/index.ts';
+import type { TransactionLog } from '../coordinator/log.ts';
+import type { Family } from '../core/family.ts';
+import type { TransactionRecord } from '../core/record.ts';
+import { limits } from '../limits.ts';
+import type { StoredResult } from '../values.ts';
+import { portionsOf, readChildren } from './rows.ts';
+
+/** The results of a child's steps by name. `path` says where they stand in the parent's result. */
+export function resultOfChild({ steps }: TransactionRecord, path: readonly string[] = []): StoredResult {
+  const results = steps.flatMap(({ name, result }) => (result === undefined ? [] : [[name, result]]));
+  const lost = steps.flatMap(({ name, lost = [] }) =>
+    lost.map(({ field, message }) => ({
+      field: [...path, name, field].filter(Boolean).join('.'),
+      message,
+    })),
+  );
+  return { result: Object.fromEntries(results), ...(lost.length > 0 && { lost }) };
+}
+
+function settledResultOf(child: TransactionRecord, position: string): StoredResult {
+  if (child.decision !== 'commit') return { result: { status: 'rejected', reason: child.cause } };
+
+  const { result: value, lost } = resultOfChild(child, [position, 'value']);
+  return { result: { status: 'fulfilled', value }, lost };
+}
+
+/** The results of all children, in order. As for any step, a result that is too large is recorded as lost. */
+export async function resultOfFamily(log: TransactionLog, family: Family): Promise<StoredResult> {
+  const results: unknown[] = [];
+  const lost: FieldProblem[] = [];
+  let length = 0;
+
+  for (const positions of portionsOf([...Array(family.total).keys()], limits.batchLengthMax)) {
+    for (const child of await readChildren(log, family.id, positions)) {
+      const position = String(results.length);
+      const own = family.collectsFailures
+        ? settledResultOf(child, position)
+        : resultOfChild(child, [position]);
+      results.push(own.result);
+      for (const problem of own.lost ?? []) lost.push(problem);
+      length += JSON.stringify(own.result).length + (JSON.stringify(own.lost)?.length ?? 0);
+    }
+
+    if (length > limits.childResultsLengthMax) {
+      const message =
+        `The results of its ${family.total} children have over ${limits.childResultsLengthMax} characters ` +
+        'as JSON: store large values in a table, and return their ids.';
+      return { lost: [{ field: '', message }] };
+    }
+  }
+  return { result: results, ...(lost.length > 0 && { lost }) };
+}

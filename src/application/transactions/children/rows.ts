@@ -1,0 +1,41 @@
+/** How families and their children are found in the log. */
+import { hash } from 'node:crypto';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { TransactionLog } from '../coordinator/log.ts';
+import type { Executor } from '../coordinator/table.ts';
+import type { Family } from '../core/family.ts';
+import type { TransactionRecord } from '../core/record.ts';
+
+/** A family's id is random and is never shown, so a child's id does not reveal those of its siblings. */
+export const childIdOf = (familyId: string, position: number): string =>
+  hash('sha256', `${familyId} ${position}`).slice(0, 32);
+
+export const rootIdOf = ({ id, parent }: TransactionRecord): string => parent?.rootId ?? id;
+
+/** The error for a row that a failover or a restore has removed. */
+export const lostRow = (what: string): HoldfastError =>
+  new HoldfastError('unavailable', `The database has lost ${what}.`);
+
+export async function readFamily(log: TransactionLog, executor: Executor, id: string): Promise<Family> {
+  const text = `SELECT data FROM ${log.familiesTable} WHERE id = ?`;
+  const [row] = await log.children.query<{ data: string }>(executor, text, [id]);
+  if (row === undefined) throw lostRow('the children of a step');
+  return JSON.parse(row.data);
+}
+
+/** Returns the children at these positions, in that order. */
+export async function readChildren(
+  log: TransactionLog,
+  familyId: string,
+  positions: readonly number[],
+): Promise<TransactionRecord[]> {
+  const ids = positions.map((position) => childIdOf(familyId, position));
+  const found = new Map((await log.find(ids)).map((child) => [child.id, child]));
+  if (found.size < ids.length) throw lostRow('a child saga');
+  return ids.map((id) => found.get(id) as TransactionRecord);
+}
+
+/** Splits a list into the portions of one statement each. */
+export function* portionsOf<T>(list: readonly T[], lengthMax: number): Generator<T[]> {
+  for (let start = 0; start < list.length; start += lengthMax) yield list.slice(start, start + lengthMax);
+}

@@ -1,0 +1,152 @@
+import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import { bookkeeping } from '../../../storage/database/index.ts';
+import type { ServiceContext } from '../../service/index.ts';
+import { newId, type TransactionLog } from '../coordinator/log.ts';
+import { newRecord } from '../coordinator/plan.ts';
+import { resultsOf } from '../coordinator/results.ts';
+import { hasIrreversibleEffect } from '../core/child.ts';
+import { type Family, hasCompensatedAll, hasRunAll } from '../core/family.ts';
+import type { TransactionRecord } from '../core/record.ts';
+import { currentStep, type StepOutcome } from '../core/saga.ts';
+import { limits } from '../limits.ts';
+import { refuseUnstorableText } from '../unstorable-text.ts';
+import { storable } from '../values.ts';
+import type { ChildrenPlan } from './define.ts';
+import { awaitFamily } from './protocol.ts';
+import { resultOfChild, resultOfFamily } from './results.ts';
+import { childIdOf, portionsOf, readChildren, readFamily, rootIdOf } from './rows.ts';
+import type { TreeChange } from './tree-writer.ts';
+
+interface ChildrenStepParts {
+  readonly context: ServiceContext;
+  readonly log: TransactionLog;
+  readonly parent: TransactionRecord;
+  readonly plan: ChildrenPlan;
+  /** The context of the step's functions. */
+  readonly given: { readonly input: unknown };
+  /** Calls those functions, and turns what they throw into an outcome. */
+  evaluate<T>(work: () => Promise<T>): Promise<T | StepOutcome>;
+}
+
+/** One look of a parent at a step with children. The parent is parked between these looks. */
+export class ChildrenStep {
+  readonly #parts: ChildrenStepParts;
+
+  constructor(parts: ChildrenStepParts) {
+    this.#parts = parts;
+  }
+
+  /** Returns the step's outcome, or the change with which the parent begins to wait. */
+  async attempt(): Promise<StepOutcome | TreeChange> {
+    const { context, log, parent, plan } = this.#parts;
+    const familyId = currentStep(parent)?.familyId;
+    if (familyId === undefined) return this.#addChildren(this.#newFamily());
+
+    const family = await readFamily(log, bookkeeping(context.database), familyId);
+    const isCompensating = parent.decision === 'abort';
+    const isOver = isCompensating ? hasCompensatedAll(family) : hasRunAll(family) && !family.isStopped;
+    if (!isOver) return async (tree, draft) => awaitFamily(tree, draft, await tree.family(familyId));
+
+    if (isCompensating) return { type: family.hasAbandoned ? 'abandoned' : 'done' };
+    if (plan.items !== undefined) return { type: 'done', ...(await resultOfFamily(log, family)) };
+
+    const [last] = await readChildren(log, familyId, [family.total - 1]);
+    return this.#addChildren(family, last);
+  }
+
+  #newFamily(): Family {
+    const { context, parent, plan } = this.#parts;
+    return {
+      id: newId(context.host),
+      parentId: parent.id,
+      // The rounds of a loop are compensated one after the other.
+      concurrency: plan.items === undefined ? 1 : (plan.concurrency ?? limits.childConcurrency),
+      collectsFailures: plan.collectFailures === true,
+      total: 0,
+      startedCount: 0,
+      committedCount: 0,
+      failedCount: 0,
+      active: [],
+      pivotHolders: [],
+      isIrreversible: hasIrreversibleEffect(parent) || parent.parent?.mustSucceed === true,
+    };
+  }
+
+  /**
+   * Children are stored ahead in small statements, and are not due. They count only once the family that
+   * includes them has committed, so an attempt that is interrupted starts none.
+   */
+  async #addChildren(family: Family, last?: TransactionRecord): Promise<StepOutcome | TreeChange> {
+    const { context, log, parent, evaluate } = this.#parts;
+    const children = await evaluate(() => this.#nextChildren(family, last));
+    if (!Array.isArray(children)) return children;
+    if (children.length === 0 && last !== undefined) return { type: 'done', ...resultOfChild(last) };
+
+    const firstIds: string[] = [];
+    for (const portion of portionsOf(children, limits.batchLengthMax)) {
+      const rows = portion.map((record) => ({ id: record.id, key: rootIdOf(parent), record }));
+      await log.children.insert(bookkeeping(context.database), rows);
+      firstIds.push((portion[0] as TransactionRecord).id);
+    }
+
+    return async (tree, draft) => {
+      // A failover may have lost some of those statements.
+      await tree.checkStored(firstIds);
+      await awaitFamily(tree, draft, { ...structuredClone(family), total: family.total + children.length });
+    };
+  }
+
+  async #nextChildren(family: Family, last: TransactionRecord | undefined): Promise<TransactionRecord[]> {
+    const inputs = await this.#nextInputs(family.total, last);
+    if (!Array.isArray(inputs)) throw this.#refusal(`needs a list of items, not ${typeof inputs}.`);
+
+    const total = family.total + inputs.length;
+    if (total > limits.childrenMax) {
+      throw this.#refusal(
+        `would run ${total} children, and may run ${limits.childrenMax}: give each more work.`,
+      );
+    }
+
+    const children: TransactionRecord[] = [];
+    for (const input of inputs)
+      children.push(await this.#newChild(family.id, family.total + children.length, input));
+    return children;
+  }
+
+  async #nextInputs(round: number, last: TransactionRecord | undefined): Promise<unknown> {
+    const { plan, given } = this.#parts;
+    if (plan.items !== undefined) return plan.items(given);
+    if (last !== undefined && plan.until === undefined) return [];
+
+    const context = { ...given, round, last: last && (await resultsOf(plan.saga, last)) };
+    if (last !== undefined && (await plan.until?.(context))) return [];
+    return [plan.input === undefined ? given.input : await plan.input(context)];
+  }
+
+  async #newChild(familyId: string, position: number, given: unknown): Promise<TransactionRecord> {
+    const { context, parent, plan } = this.#parts;
+    let input: unknown;
+    try {
+      input = await storable(plan.saga.schema, given, 'Its input');
+      refuseUnstorableText(input, 'Its input', context.database);
+    } catch (error) {
+      throw this.#refusal(`cannot start its child at position ${position}. ${describeError(error)}`);
+    }
+
+    const { startedBy, traceparent } = parent;
+    const fields = { id: childIdOf(familyId, position), input, startedBy, traceparent };
+    return {
+      ...newRecord(plan.saga, fields, Math.floor(context.host.clock.wallMs())),
+      dueMs: null,
+      parent: { id: parent.id, rootId: rootIdOf(parent), familyId, position },
+    };
+  }
+
+  #refusal(problem: string): HoldfastError {
+    const { parent } = this.#parts;
+    return new HoldfastError(
+      'invalid_argument',
+      `The step ${currentStep(parent)?.name} of ${parent.name} ${problem}`,
+    );
+  }
+}

@@ -1,0 +1,92 @@
+import { bookkeeping } from '../../../storage/database/index.ts';
+import { Batcher } from '../../background/index.ts';
+import type { ServiceContext } from '../../service/index.ts';
+import type { TransactionLog } from '../coordinator/log.ts';
+import type { TransactionRecord } from '../core/record.ts';
+import { advanceFamily } from './protocol.ts';
+import { rootIdOf } from './rows.ts';
+import { type ChangedRecord, SagaTree } from './tree.ts';
+
+/** Changes a saga together with its relatives. It runs again if the database transaction does. */
+export type TreeChange = (tree: SagaTree, draft: TransactionRecord) => Promise<void>;
+
+interface TreeRequest {
+  readonly id: string;
+  readonly known: TransactionRecord;
+  readonly change: TreeChange;
+}
+
+interface TreeWriterParts {
+  readonly context: ServiceContext;
+  readonly log: TransactionLog;
+  /** Takes the leases of as many of these due sagas as the coordinator has room for, and returns those. */
+  claimAll(drafts: readonly TransactionRecord[], nowMs: number): readonly TransactionRecord[];
+  stored(record: TransactionRecord, before: TransactionRecord): void;
+  run(record: TransactionRecord): void;
+}
+
+/** Applies the changes to each tree of sagas in batches, and continues the sagas that become due. */
+export class TreeWriter {
+  readonly #parts: TreeWriterParts;
+  /** By the id of the root, while the tree has changes that are not stored yet. */
+  readonly #queues = new Map<string, { readonly batcher: Batcher<TreeRequest>; length: number }>();
+
+  constructor(parts: TreeWriterParts) {
+    this.#parts = parts;
+  }
+
+  /** Hands a saga's lease over to `change`, which is dropped if the lease is lost by then. */
+  async change(known: TransactionRecord, change: TreeChange): Promise<void> {
+    const rootId = rootIdOf(known);
+    const queue = this.#queues.get(rootId) ?? {
+      batcher: new Batcher<TreeRequest>(this.#parts.context.host.clock, (batch) =>
+        this.#write(rootId, batch),
+      ),
+      length: 0,
+    };
+    this.#queues.set(rootId, queue);
+
+    queue.length += 1;
+    try {
+      await queue.batcher.add({ id: `${known.id} ${known.epoch}`, known, change });
+    } finally {
+      queue.length -= 1;
+      if (queue.length === 0) this.#queues.delete(rootId);
+    }
+  }
+
+  async #write(rootId: string, requests: readonly TreeRequest[]): Promise<ReadonlySet<string>> {
+    const { context, log, claimAll, stored, run } = this.#parts;
+    const transaction = context.database.transaction().setIsolationLevel('read committed');
+
+    const { changed, claimed } = await transaction.execute(async (tx) => {
+      const tree = await SagaTree.lock(log, bookkeeping(tx), rootId, () => context.host.clock.wallMs());
+      await applyAll(tree, requests);
+
+      const changed: ChangedRecord[] = [...tree.records.values()];
+      const due = changed
+        .map(({ draft }) => draft)
+        .filter(({ dueMs, isLeased }) => !isLeased && dueMs === tree.nowMs);
+      const claimed = claimAll(due, tree.nowMs);
+      await tree.write();
+      return { changed, claimed };
+    });
+
+    for (const { draft, before } of changed) stored(draft, before);
+    for (const record of claimed) if (record.isLeased) run(record);
+    return new Set(requests.map(({ id }) => id));
+  }
+}
+
+async function applyAll(tree: SagaTree, requests: readonly TreeRequest[]): Promise<void> {
+  const drafts = await tree.load(requests.map(({ known }) => known.id));
+
+  for (const [index, { known, change }] of requests.entries()) {
+    const draft = drafts[index] as TransactionRecord;
+    // A lower version means that a failover has rolled the log back.
+    const isOwned = draft.isLeased && draft.epoch === known.epoch && draft.version > known.version;
+    if (isOwned) await change(tree, draft);
+  }
+
+  for (const family of tree.families.values()) await advanceFamily(tree, family);
+}

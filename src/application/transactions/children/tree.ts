@@ -1,0 +1,115 @@
+import type { TransactionLog } from '../coordinator/log.ts';
+import { type Executor, type RecordTable, withIds } from '../coordinator/table.ts';
+import type { Family } from '../core/family.ts';
+import { draftOf, type TransactionRecord, type TransactionState } from '../core/record.ts';
+import { limits } from '../limits.ts';
+import { childIdOf, lostRow, portionsOf, readFamily } from './rows.ts';
+
+export interface ChangedRecord {
+  readonly before: TransactionRecord;
+  readonly draft: TransactionRecord;
+}
+
+/**
+ * A saga and its descendants, within one database transaction. Rows are locked and read when they are first
+ * needed, changed in memory, and written together. The root's row is locked first, so two coordinators never
+ * change one tree at the same time.
+ */
+export class SagaTree {
+  readonly nowMs: number;
+  readonly records = new Map<string, ChangedRecord>();
+  readonly families = new Map<string, Family>();
+  /** Whether the root was cancelled or aborted, which its descendants may not know yet. */
+  readonly isCompensating: boolean;
+  readonly #log: TransactionLog;
+  readonly #tx: Executor;
+  readonly #rootId: string;
+
+  static async lock(
+    log: TransactionLog,
+    tx: Executor,
+    rootId: string,
+    wallMs: () => number,
+  ): Promise<SagaTree> {
+    const text = `SELECT state FROM ${log.roots.name} WHERE id = ? ${forUpdate(log)}`;
+    const [root] = await log.roots.query<{ state: TransactionState }>(tx, text, [rootId]);
+    if (root === undefined) throw lostRow(`the transaction ${rootId}`);
+    return new SagaTree(log, tx, { id: rootId, state: root.state }, Math.floor(wallMs()));
+  }
+
+  private constructor(
+    log: TransactionLog,
+    tx: Executor,
+    root: { readonly id: string; readonly state: TransactionState },
+    nowMs: number,
+  ) {
+    this.nowMs = nowMs;
+    this.isCompensating = root.state === 'compensating';
+    this.#log = log;
+    this.#tx = tx;
+    this.#rootId = root.id;
+  }
+
+  async family(id: string): Promise<Family> {
+    const family = this.families.get(id) ?? (await readFamily(this.#log, this.#tx, id));
+    this.families.set(id, family);
+    return family;
+  }
+
+  async parentOf({ parentId }: Family): Promise<TransactionRecord> {
+    const [parent] = await this.load([parentId]);
+    return parent as TransactionRecord;
+  }
+
+  childrenAt(family: Family, positions: readonly number[]): Promise<TransactionRecord[]> {
+    return this.load(positions.map((position) => childIdOf(family.id, position)));
+  }
+
+  /** Returns the drafts of these records, in that order. */
+  async load(ids: readonly string[]): Promise<TransactionRecord[]> {
+    const { roots, children } = this.#log;
+    const unread = ids.filter((id) => !this.records.has(id));
+
+    for (const [table, own] of Map.groupBy(unread, (id) => (id === this.#rootId ? roots : children))) {
+      const condition = `${withIds(own)} ORDER BY id ${forUpdate(this.#log)}`;
+      for (const before of await table.select(this.#tx, condition, own)) {
+        this.records.set(before.id, { before, draft: draftOf(before, this.nowMs) });
+      }
+    }
+
+    return ids.map((id) => {
+      const record = this.records.get(id);
+      if (record === undefined) throw lostRow(`the transaction ${id}`);
+      return record.draft;
+    });
+  }
+
+  /** Throws unless all these children are stored. */
+  async checkStored(ids: readonly string[]): Promise<void> {
+    if (ids.length === 0) return;
+
+    const { children } = this.#log;
+    const rows = await children.query(
+      this.#tx,
+      `SELECT 1 FROM ${children.name} WHERE ${withIds(ids)}`,
+      ids,
+    );
+    if (rows.length < ids.length) throw lostRow('a child saga');
+  }
+
+  async write(): Promise<void> {
+    const log = this.#log;
+    const drafts = Array.from(this.records.values(), ({ draft }) => draft);
+    for (const [table, own] of Map.groupBy(drafts, (draft): RecordTable => log.tableOf(draft))) {
+      for (const portion of portionsOf(own, limits.batchLengthMax)) await table.update(this.#tx, portion);
+    }
+
+    const upsert = `INSERT INTO ${log.familiesTable} (id, key, data) VALUES (?, ?, ?)
+      ON CONFLICT (id) DO UPDATE SET data = excluded.data`;
+    for (const family of this.families.values()) {
+      await log.children.query(this.#tx, upsert, [family.id, this.#rootId, JSON.stringify(family)]);
+    }
+  }
+}
+
+const forUpdate = ({ isSqlite }: TransactionLog): string => (isSqlite ? '' : 'FOR UPDATE');

@@ -1,0 +1,81 @@
+/** Turns the stored results of a saga's steps into what its code gets. */
+import { decodeOutput, toJsonQuickly, withDefaults } from '../../../foundation/schema/index.ts';
+import { childSagasOf, type SettledChild } from '../children/define.ts';
+import type { TransactionRecord } from '../core/record.ts';
+import type { StepDefinition, TransactionDefinition } from '../define.ts';
+import { defineResult } from '../values.ts';
+
+type Results = Record<string, unknown>;
+
+/** A step that modifies its input or a result must not change what is stored. */
+export const copyOf = (json: unknown): unknown =>
+  json === undefined ? undefined : toJsonQuickly(json).json;
+
+/** The results with their dates still as strings. */
+export function storedResults(
+  definition: TransactionDefinition | undefined,
+  record: TransactionRecord,
+): Results {
+  const results = {};
+  for (const { name, result, lost } of record.steps)
+    defineResult(results, name, { result: copyOf(result), lost });
+
+  for (const { step, holder } of stepsIn(definition, results)) {
+    const stored = Object.getOwnPropertyDescriptor(holder, step.name);
+    if (stored === undefined) continue;
+
+    const schema = step.result ?? step.payload;
+    if (schema !== undefined && 'value' in stored) stored.value = withDefaults(schema, stored.value);
+    if (step.currentName !== undefined) delete holder[step.name];
+    Object.defineProperty(holder, nameInCode(step), stored);
+  }
+  return results;
+}
+
+export async function resultsOf(
+  definition: TransactionDefinition | undefined,
+  record: TransactionRecord,
+): Promise<Results> {
+  const results = storedResults(definition, record);
+
+  for (const { step, holder } of stepsIn(definition, results)) {
+    const schema = step.result ?? step.payload;
+    const value = valueIn(holder, step);
+    if (schema !== undefined && value !== undefined)
+      holder[nameInCode(step)] = await decodeOutput(schema, value);
+  }
+  return results;
+}
+
+/** Dates are restored asynchronously, so the conditions of such a saga are left to the attempt. */
+export function hasDates(definition: TransactionDefinition): boolean {
+  const schemas = [definition.schema, ...definition.steps.map(({ result, payload }) => result ?? payload)];
+  return (
+    schemas.some((schema) => 'keepsDates' in Object(schema)) || childSagasOf(definition).some(hasDates)
+  );
+}
+
+/** Yields each step of a saga and of its children, with the object that has its result. */
+function* stepsIn(
+  definition: TransactionDefinition | undefined,
+  holder: Results,
+): Generator<{ readonly step: StepDefinition; readonly holder: Results }> {
+  for (const step of definition?.steps ?? []) {
+    yield { step, holder };
+    if (step.children === undefined) continue;
+
+    const { saga, collectFailures } = step.children;
+    for (const child of [valueIn(holder, step) ?? []].flat()) {
+      const settled = (
+        collectFailures ? child : { status: 'fulfilled', value: child }
+      ) as SettledChild<Results>;
+      if (settled.status === 'fulfilled') yield* stepsIn(saga, settled.value);
+    }
+  }
+}
+
+const nameInCode = ({ name, currentName }: StepDefinition): string => currentName ?? name;
+
+/** The descriptor avoids the getter of a result that could not be stored, which then reads as undefined. */
+export const valueIn = (results: Results, step: StepDefinition): unknown =>
+  Object.getOwnPropertyDescriptor(results, nameInCode(step))?.value;

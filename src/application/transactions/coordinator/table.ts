@@ -1,0 +1,102 @@
+import { CompiledQuery, type Kysely } from 'kysely';
+import type { Clock } from '../../../foundation/host/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { type AnyTables, bookkeeping, type Database } from '../../../storage/database/index.ts';
+import { Batcher } from '../../background/index.ts';
+import { stateOf, type TransactionRecord } from '../core/record.ts';
+
+/** The platform's access to the database, or to an open transaction on it. */
+export type Executor = Kysely<AnyTables>;
+
+export interface NewRow {
+  readonly id: string;
+  readonly key: string | null;
+  readonly record: TransactionRecord;
+}
+
+const insertedColumns = 'key, created, id, version, state, due, finished, data';
+
+/** A table of transaction records, which are written by compare-and-set on their version. */
+export class RecordTable {
+  readonly name: string;
+  /** Writes outside a transaction, which share their commits. */
+  readonly inserts: Batcher<NewRow>;
+  readonly updates: Batcher<TransactionRecord>;
+  readonly #isSqlite: boolean;
+
+  constructor(database: Database<AnyTables>, clock: Clock, name: string) {
+    this.name = name;
+    this.#isSqlite = database.status().system === 'sqlite';
+
+    // Every write of a record may begin or renew a lease.
+    const urgent = bookkeeping(database, 'lease');
+    this.inserts = new Batcher(clock, (rows) => this.insert(urgent, rows));
+    this.updates = new Batcher(clock, (records) => this.update(urgent, records));
+  }
+
+  async select(
+    executor: Executor,
+    condition: string,
+    values: readonly unknown[],
+  ): Promise<TransactionRecord[]> {
+    const text = `SELECT data FROM ${this.name} WHERE ${condition}`;
+    const rows = await this.query<{ data: string }>(executor, text, values);
+    return rows.map(({ data }) => JSON.parse(data));
+  }
+
+  /** Returns the ids of the rows whose id and key were new. */
+  insert(executor: Executor, rows: readonly NewRow[]): Promise<Set<string>> {
+    const text = `INSERT INTO ${this.name} (${insertedColumns})
+      VALUES ${rows.map(() => '(?,?,?,?,?,?,?,?)').join(',')} ON CONFLICT DO NOTHING RETURNING id`;
+    const values = rows.flatMap(({ key, record }) => [key, record.createdMs, ...columnsOf(record)]);
+    return this.#writtenIds(executor, text, values);
+  }
+
+  /** Returns the ids of the records whose previous version was stored. */
+  update(executor: Executor, records: readonly TransactionRecord[]): Promise<Set<string>> {
+    const number = this.#isSqlite ? '?' : '?::bigint';
+    const row = `(?,${number},?,${number},${number},?)`;
+    const text = `WITH new (i, v, s, d, f, j) AS (VALUES ${records.map(() => row).join(',')})
+      UPDATE ${this.name} SET version = v, state = s, due = d, finished = f, data = j
+      FROM new WHERE id = i AND version = v - 1 RETURNING id`;
+    return this.#writtenIds(executor, text, records.flatMap(columnsOf));
+  }
+
+  /**
+   * Like `update`, for a serializable transaction. An UPDATE would lock the index page that it reads, and so
+   * conflict with unrelated sagas. An upsert takes no such lock.
+   */
+  async updateWithin(tx: Executor, record: TransactionRecord): Promise<boolean> {
+    const text = `INSERT INTO ${this.name} AS stored (${insertedColumns}) VALUES (NULL, -1, ?,?,?,?,?,?)
+      ON CONFLICT (id) DO UPDATE SET version = excluded.version, state = excluded.state, due = excluded.due,
+        finished = excluded.finished, data = excluded.data
+      WHERE stored.version = excluded.version - 1 RETURNING created`;
+    const [row] = await this.query<{ created: number }>(tx, text, columnsOf(record));
+
+    const wasInserted = row?.created === -1;
+    if (wasInserted)
+      throw new HoldfastError('not_found', `The database has lost the transaction ${record.id}.`);
+    return row !== undefined;
+  }
+
+  /** Plain SQL, because building a statement of hundreds of values costs more than running it. */
+  async query<Row>(executor: Executor, text: string, values: readonly unknown[]): Promise<Row[]> {
+    let count = 0;
+    const numbered = this.#isSqlite ? text : text.replaceAll('?', () => `$${++count}`);
+    const { rows } = await executor.executeQuery<Row>(CompiledQuery.raw(numbered, values as unknown[]));
+    return rows;
+  }
+
+  async #writtenIds(executor: Executor, text: string, values: readonly unknown[]): Promise<Set<string>> {
+    const rows = await this.query<{ id: string }>(executor, text, values);
+    return new Set(rows.map(({ id }) => id));
+  }
+}
+
+/** The condition for the rows with these ids. */
+export const withIds = (ids: readonly string[]): string => `id IN (${ids.map(() => '?').join(',')})`;
+
+function columnsOf(record: TransactionRecord): unknown[] {
+  const { id, version, dueMs, finishedMs = null } = record;
+  return [id, version, stateOf(record), dueMs, finishedMs, JSON.stringify(record)];
+}

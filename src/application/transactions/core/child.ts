@@ -1,0 +1,72 @@
+/** The transitions that a family imposes on its children and its parent. */
+import { must } from '../../../foundation/std/index.ts';
+import {
+  backOff,
+  cancellation,
+  type Failure,
+  type ParentLink,
+  park,
+  type StepRecord,
+  type TransactionRecord,
+  wake,
+} from './record.ts';
+import { abort, currentStep } from './saga.ts';
+
+export const linkOf = (child: TransactionRecord): ParentLink => must(child.parent, 'the parent of a child');
+
+function isIrreversible({ isPivot, isFinal, hasEffect, state }: StepRecord): boolean {
+  // Only an operator skips a pivot, and thereby says that it has taken effect.
+  if (isPivot === true && state === 'skipped') return true;
+  return (isPivot === true || isFinal === true) && hasEffect === true;
+}
+
+/** Whether a pivot or a final step, of the saga or of one of its children, may have taken effect. */
+export const hasIrreversibleEffect = ({ steps }: TransactionRecord): boolean => steps.some(isIrreversible);
+
+/** Turns the abort that a child has asked for into a failed attempt, as after a pivot of its own. */
+export function denyAbort(child: TransactionRecord, nowMs: number): void {
+  delete child.decision;
+  delete child.cause;
+
+  const step = must(currentStep(child), 'the step that refused');
+  step.state = 'running';
+  child.failures = Math.max(1, step.attempts);
+  backOff(child, nowMs);
+}
+
+/** Makes a child compensate its steps and report again, whether it is running or has ended. */
+export function cancelChild(child: TransactionRecord, nowMs: number): void {
+  linkOf(child).isAbortGranted = true;
+  child.isCancelled = true;
+  delete child.finishedMs;
+
+  if (child.decision === 'commit') abort(child, cancellation);
+  wake(child, nowMs);
+}
+
+/** Aborts a parent that is waiting for its children. */
+export function abortParent(parent: TransactionRecord, cause: Failure, nowMs: number): void {
+  if (parent.parent !== undefined) parent.parent.isAbortGranted = true;
+  if (parent.decision !== undefined || parent.isCancelled === true) return;
+
+  abort(parent, { ...cause, step: currentStep(parent)?.name });
+  // This fences a coordinator that is looking at the children just now.
+  parent.epoch += 1;
+  park(parent, nowMs);
+}
+
+/** Parks a parent until its family wakes it. The rounds of a loop do not add up as attempts. */
+export function waitForChildren(parent: TransactionRecord, familyId: string): void {
+  const step = must(currentStep(parent), 'a step with children');
+  step.familyId = familyId;
+  step.hasEffect = true;
+
+  if (parent.decision === 'abort') {
+    step.compensationAttempts = 1;
+  } else {
+    step.state = 'waiting';
+    step.attempts = 1;
+  }
+  parent.failures = 0;
+  park(parent, null);
+}

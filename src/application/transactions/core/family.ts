@@ -1,0 +1,81 @@
+/**
+ * The children that one step of a saga runs, each at a position. The family is a row of its own, so that
+ * their progress neither rewrites nor grows the parent's record.
+ *
+ * Invariants: at most `concurrency` children are active. A family is never both stopped and pinned.
+ */
+export interface Family {
+  readonly id: string;
+  readonly parentId: string;
+  readonly concurrency: number;
+  readonly collectsFailures: boolean;
+  total: number;
+  /** Children start in the order of their positions. */
+  startedCount: number;
+  committedCount: number;
+  failedCount: number;
+  /** The children that are running or being compensated, and have not reported their end. */
+  active: number[];
+  /** The active children that may take a step that cannot be undone. */
+  pivotHolders: number[];
+  /** A child that has ended, or the parent itself, has taken such a step. */
+  isIrreversible: boolean;
+  /** The parent is aborted, so no further child starts. */
+  isStopped?: boolean;
+  /** Set once the compensation has begun. It has yet to reach the children before this position. */
+  compensatedFrom?: number;
+  /** An effect of a child could not be compensated. */
+  hasAbandoned?: boolean;
+  firstFailedPosition?: number;
+}
+
+/** Whether the children keep their parent from being aborted or cancelled. */
+export const isPinned = (family: Family): boolean =>
+  family.isIrreversible || family.pivotHolders.length > 0;
+
+export const hasRunAll = (family: Family): boolean =>
+  family.startedCount === family.total && family.active.length === 0;
+
+export const hasCompensatedAll = (family: Family): boolean =>
+  family.compensatedFrom === 0 && family.active.length === 0;
+
+const hasRoom = (family: Family): boolean => family.active.length < family.concurrency;
+
+/** Makes as many new children active as there is room for, and returns their positions. */
+export function takeToStart(family: Family): number[] {
+  const activeCount = family.active.length;
+
+  while (!family.isStopped && family.startedCount < family.total && hasRoom(family)) {
+    family.active.push(family.startedCount);
+    family.startedCount += 1;
+  }
+  return family.active.slice(activeCount);
+}
+
+/** Makes children that have ended active again, the last first, and returns their positions. */
+export function takeToCompensate(family: Family): number[] {
+  const activeCount = family.active.length;
+
+  while (family.compensatedFrom !== undefined && family.compensatedFrom > 0 && hasRoom(family)) {
+    family.compensatedFrom -= 1;
+    // One that is still active was cancelled when the compensation began.
+    if (!family.active.includes(family.compensatedFrom)) family.active.push(family.compensatedFrom);
+  }
+  return family.active.slice(activeCount);
+}
+
+export function recordEnd(family: Family, position: number, hasCommitted: boolean): void {
+  family.active = family.active.filter((each) => each !== position);
+  if (family.compensatedFrom !== undefined) return;
+
+  if (hasCommitted) {
+    family.committedCount += 1;
+  } else if (family.collectsFailures && !family.isStopped) {
+    recordFailure(family, position);
+  }
+}
+
+export function recordFailure(family: Family, position: number): void {
+  family.failedCount += 1;
+  family.firstFailedPosition ??= position;
+}
