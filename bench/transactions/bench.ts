@@ -39,9 +39,9 @@ const method = [
 ];
 
 export async function turnOnFsync(cluster: PostgresCluster): Promise<void> {
-    await cluster.primary.ask('ALTER SYSTEM SET fsync = on');
-    await cluster.primary.ask('SELECT pg_reload_conf()');
-    await cluster.primary.until("current_setting('fsync') = 'on'");
+  await cluster.primary.ask('ALTER SYSTEM SET fsync = on');
+  await cluster.primary.ask('SELECT pg_reload_conf()');
+  await cluster.primary.until("current_setting('fsync') = 'on'");
 }
 
 async function onPostgres(): Promise<Row[]> {
@@ -81,7 +81,8 @@ async function compare(subjects: Readonly<Record<string, Subject>>): Promise<Row
   }
 }
 
-export const busyMs = (): number => cpus().reduce((sum, { times }) => sum + times.user + times.sys + times.irq, 0);
+export const busyMs = (): number =>
+  cpus().reduce((sum, { times }) => sum + times.user + times.sys + times.irq, 0);
 
 async function measure(subject: Subject): Promise<Sample> {
   const [startMs, busyBeforeMs] = [performance.now(), busyMs()];

@@ -33,11 +33,16 @@ export async function benchFanOut(): Promise<void> {
     measure(name === 'DBOS' ? dbos : holdfast, name === tenfold ? 10 * childCount : childCount),
   );
   const ratioOf = (name: string, reference: string): number =>
-    must(rows(samples, reference).find((row) => row.name === name), name).ratio;
+    must(
+      rows(samples, reference).find((row) => row.name === name),
+      name,
+    ).ratio;
   const speedUp = ratioOf('holdfast', 'DBOS');
   const growth = 10 / ratioOf(tenfold, 'holdfast');
 
-  const lines = table(rows(samples, 'DBOS'), 'DBOS').map((line) => line.replace('requests', 'children').replace('request', 'child'));
+  const lines = table(rows(samples, 'DBOS'), 'DBOS').map((line) =>
+    line.replace('requests', 'children').replace('request', 'child'),
+  );
   const targets = [
     target('at least 3 times DBOS', speedUp >= 3, speedUp.toFixed(2)),
     target('ten times the children take at most 12 times as long', growth <= 12, growth.toFixed(1)),
@@ -50,10 +55,10 @@ export async function benchFanOut(): Promise<void> {
 }
 
 const method = [
-  `\`npm run bench -- fan-out\`. Each child inserts a row, with up to ${concurrency} children at once, on one`,
-  `PostgreSQL server with fsync on. Medians of ${rounds} rounds. DBOS starts its children directly, which spares`,
-  'the polling of its queues, and inserts in a step, at least once. Holdfast inserts in a local step, exactly',
-  'once. CPU time is that of the whole machine.',
+  `\`npm run bench -- fan-out\`. Each child inserts a row, with up to ${concurrency} children at once, on`,
+  `one PostgreSQL server with fsync on. Medians of ${rounds} rounds. DBOS starts its children directly,`,
+  'which spares the polling of its queues, and inserts in a step, at least once. Holdfast inserts in a',
+  'local step, exactly once. CPU time is that of the whole machine.',
 ];
 
 async function measure(fanOut: FanOut, count: number): Promise<Sample> {
@@ -66,11 +71,18 @@ async function measure(fanOut: FanOut, count: number): Promise<Sample> {
   };
 }
 
-async function startHoldfast(env: Readonly<Record<string, string>>, cleanUp: AsyncDisposableStack): Promise<FanOut> {
+async function startHoldfast(
+  env: Readonly<Record<string, string>>,
+  cleanUp: AsyncDisposableStack,
+): Promise<FanOut> {
   const file = defineSaga<number>('file').local('write', {
     run: async ({ tx, input }) => void (await tx.insertInto('files').values({ n: input }).execute()),
   });
-  const batch = defineSaga<number>('batch').each('files', { saga: file, items: ({ input }) => range(input), concurrency });
+  const batch = defineSaga<number>('batch').each('files', {
+    saga: file,
+    items: ({ input }) => range(input),
+    concurrency,
+  });
 
   const { promise, resolve } = Promise.withResolvers<FanOut>();
   const definition = defineService({
@@ -94,8 +106,11 @@ async function startDbos(url: string, cleanUp: AsyncDisposableStack): Promise<Fa
   const pool = cleanUp.adopt(new pg.Pool({ connectionString: url }), (each) => each.end());
   pool.on('error', () => {});
 
-  const write = async (n: number): Promise<void> => void (await pool.query('INSERT INTO files VALUES ($1)', [n]));
-  const file = DBOS.registerWorkflow((n: number) => DBOS.runStep(() => write(n), { name: 'write' }), { name: 'file' });
+  const write = async (n: number): Promise<void> =>
+    void (await pool.query('INSERT INTO files VALUES ($1)', [n]));
+  const file = DBOS.registerWorkflow((n: number) => DBOS.runStep(() => write(n), { name: 'write' }), {
+    name: 'file',
+  });
 
   // A workflow must start its children in a fixed order, so they run in groups.
   const runChildren = async (count: number): Promise<void> => {

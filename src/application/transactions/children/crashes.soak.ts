@@ -23,7 +23,8 @@ it.each([
   await Promise.all(instances.map((each) => each.start()));
 
   const rowsOf = async (text) => (await sql.raw(text).execute(database)).rows;
-  const pollValue = (text) => expect.poll(async () => (await rowsOf(text))[0].value, { timeout: 240_000, interval: 200 });
+  const pollValue = (text) =>
+    expect.poll(async () => (await rowsOf(text))[0].value, { timeout: 240_000, interval: 200 });
 
   // The last child refuses.
   await instances[0].ask('POST', '/batches', [...Array(childCount).keys(), -1]);

@@ -28,9 +28,8 @@ function StepChildren(props: {
   return (
     <div className="children">
       <p>
-        <strong>{step}</strong>{' '}
-        <progress aria-label={step} max={total} value={committed + failed} /> {committed}{' '}
-        of {total} committed, {active} active, {failed} failed, {compensated} compensated
+        <strong>{step}</strong> <progress aria-label={step} max={total} value={committed + failed} />{' '}
+        {committed} of {total} committed, {active} active, {failed} failed, {compensated} compensated
       </p>
       <ul>
         {shown.map((child) => (
