@@ -80,7 +80,7 @@ export function patchProcess(patches: Patches): void {
   refuseAccess(patches);
 }
 
-/** Gives a program its own working folder, and readings that are the same in every run. */
+/** Gives a program its own working folder and warnings, and readings that are the same in every run. */
 export function patchMachine(patches: Patches): void {
   patches.replace(
     process,
@@ -88,6 +88,9 @@ export function patchMachine(patches: Patches): void {
     ({ options }, cwd) =>
       () =>
         options.machine?.workingFolder ?? cwd(),
+  );
+  patches.replace(process, 'emitWarning', ({ options }, emit) =>
+    options.machine ? (warning) => options.onOutput?.(String(warning)) : emit,
   );
   patches.replace(process, 'chdir', ({ options: { machine } }, chdir) => (folder) => {
     if (machine === undefined) chdir(folder);

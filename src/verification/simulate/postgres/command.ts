@@ -59,6 +59,9 @@ function readCommand(sql: string): SqlCommand {
     });
 
   const outline = outlineOf(sql);
+  // An outline is in lower case, and has `_` for each unusual character of a quoted name.
+  const asWritten = (name: string): string =>
+    new RegExp(`"(${name.replaceAll('_', '.')})"`, 'i').exec(sql)?.[1] ?? name;
   const isPureRead = outline.startsWith('select') && !impure.test(outline.replace(pure, ' '));
   return {
     sql,
@@ -71,13 +74,13 @@ function readCommand(sql: string): SqlCommand {
     listens: /(^|; ?)listen\b/.test(outline),
     copiesFromClient: /^copy\b.*\bfrom stdin\b/.test(outline),
     isPoll: isPureRead && isOwnStatement(sql),
-    readTables: tablesIn(outline, read),
-    writtenTables: tablesIn(outline, write),
+    readTables: tablesIn(outline, read).map(asWritten),
+    writtenTables: tablesIn(outline, write).map(asWritten),
   };
 }
 
 function tablesIn(outline: string, pattern: RegExp): string[] {
-  const names = [...outline.matchAll(pattern)].map(([, name = '']) => name.replace(/^public\./, ''));
+  const names = [...outline.matchAll(pattern)].map(([, name = '']) => name);
   const isAboutCatalog = names.some((name) => catalog.test(name));
-  return isAboutCatalog ? [] : [...new Set(names)];
+  return isAboutCatalog ? [] : [...new Set(names.map((name) => name.replace(/^.*\./, '')))];
 }

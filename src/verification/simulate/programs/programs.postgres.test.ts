@@ -123,6 +123,7 @@ it.each([
     /cannot start: it exited with code 3.*\n.*SECRET is not/,
   ],
   ["\nrequire('net').connect(3306, 'mysql.invalid');", /main.js:2:\d+: it connected to mysql.invalid:3306/],
+  ["console.log('No config');", /app-1 listens on no port.*\n.*No config/],
   ["require('child_process').exec('true');", /main.js:1:\d+: it started a process/],
   ["require('./driver.node');", /main.js:1:\d+: it loaded driver.node, an addon that opens connections/],
 ])('says why %j cannot be simulated', async (code, message) => {

@@ -5,7 +5,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { instanceAt } from '../../../network/calls/index.ts';
 import { createRegistryClient } from '../../../network/registry/client/index.ts';
 import { newIncarnation } from '../../../network/registry/incarnation/index.ts';
-import type { Address, VirtualProcess } from '../../virtual-node/index.ts';
+import { type Address, LeftSimulation, type VirtualProcess } from '../../virtual-node/index.ts';
 import type { Directory } from '../directory.ts';
 import { applicationSite } from '../points.ts';
 import type { Program } from '../programs.ts';
@@ -35,7 +35,7 @@ export async function startStandalone(
 
   let turn = 0;
   universe.network.alias({ host: 'localhost', port: programs[0]?.standalone?.servicePort ?? 0 }, () => {
-    const ready = instances.flatMap(({ address }) => address ?? []);
+    const ready = instances.flatMap((instance) => instance.route() ?? []);
     return ready[turn++ % ready.length];
   });
 
@@ -52,16 +52,24 @@ class StandaloneInstance {
   #lastLines: string[] = [];
   #isReady = false;
   #hasBeenReady = false;
+  #hasListened = false;
 
   constructor(world: World, program: Program, directory: Directory) {
     this.#world = world;
     this.#program = program;
     this.#directory = directory;
-    world.universe.network.alias({ host: 'localhost', port: program.port }, () => this.address);
+    world.universe.network.alias({ host: 'localhost', port: program.port }, () => this.route());
   }
 
-  /** Where it serves requests now. Many programs ignore `PORT`. */
-  get address(): Address | undefined {
+  /** Returns where a new connection goes. Many programs ignore `PORT`. */
+  route(): Address | undefined {
+    if (this.#isReady && !this.#hasListened) {
+      const what = `was called, but ${this.#program.instance} listens on no port`;
+      const error = new LeftSimulation(what, 'name the file that starts the server', this.#program.standalone?.mainFile);
+      error.message += this.#lastOutput;
+      this.#world.scheduler.fail(error);
+    }
+
     const port = this.#ports.find((each) => String(each) === this.#program.env.PORT) ?? this.#ports[0];
     return this.#isReady && port !== undefined ? { host: this.#program.instance, port } : undefined;
   }
@@ -74,7 +82,10 @@ class StandaloneInstance {
     this.#ports = [];
     this.#lastLines = [];
 
-    const onListen = (port: number): void => void this.#ports.push(port);
+    const onListen = (port: number): void => {
+      this.#ports.push(port);
+      this.#hasListened = true;
+    };
     const process: VirtualProcess = world.universe.spawn({
       name,
       env: { ...env },
@@ -133,6 +144,10 @@ class StandaloneInstance {
     registry.announce({ ...identity, host: '127.0.0.1', port, weight: 1, state: 'ready' }, service);
   }
 
+  get #lastOutput(): string {
+    return this.#lastLines.length === 0 ? '' : [' Its last output was:', ...this.#lastLines].join('\n  ');
+  }
+
   #log(output: string): void {
     const detail = stripVTControlCharacters(output).trim();
     if (detail === '') return;
@@ -155,9 +170,7 @@ class StandaloneInstance {
     if (this.#hasBeenReady && wasDisturbed) return;
 
     const what = this.#hasBeenReady ? `${name} ${how}.` : `${name} cannot start: it ${how}.`;
-    const output = this.#lastLines.map((line) => `\n  ${line}`).join('');
-    const text = output === '' ? what : `${what} Its last output was:${output}`;
-    this.#world.scheduler.fail(new HoldfastError('failed_precondition', text, { cause }));
+    this.#world.scheduler.fail(new HoldfastError('failed_precondition', what + this.#lastOutput, { cause }));
   }
 
   #restartLater(): void {

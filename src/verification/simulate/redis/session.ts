@@ -155,7 +155,7 @@ export class RedisSession {
     const isStalledCheck = firstKeyOf(first)?.endsWith(':stalled');
     if (isPoll || isStalledCheck) return undefined;
 
-    const tables = [...new Set(executed.map((each) => `redis:${keyGroupOf(firstKeyOf(each) ?? '')}`))];
+    const tables = [...new Set(executed.map((each) => `redis.${keyGroupOf(firstKeyOf(each) ?? '')}`))];
     const detail = executed.map(describeCommand).join('\n');
     const kind = hasChanged ? 'commit' : 'read';
     return this.#world.reach(peer.process, { kind, phase: 'after', tables, detail, site });

@@ -34,6 +34,8 @@ const soonMs = 30_000;
 
 /** Shows the explorer the keys as tables, and BullMQ's queues as background work. */
 export class RedisStore implements TableStore, BackgroundWork {
+  /** BullMQ takes up to a minute to notice a job whose worker has died. */
+  readonly recoversSlowly = true;
   readonly #redis: SimulatedRedis;
 
   constructor(redis: SimulatedRedis) {

@@ -52,6 +52,9 @@ async function settle(
   check: () => Promise<void>,
 ): Promise<void> {
   const { world, client } = run;
+  for (const work of run.background.filter(({ recoversSlowly }) => recoversSlowly)) {
+    while (world.nowMs < endMs && (await work.unfinished()).length > 0) await client.sleep(limits.quietMs);
+  }
   await untilIdle(run, endMs, isPatient);
   world.faultsUntilMs = 0;
   world.onPoint = undefined;

@@ -19,6 +19,8 @@ export interface TableStore {
 
 /** Work that goes on after a response. Its methods run in the client's simulated process. */
 export interface BackgroundWork {
+  /** Its recovery is silent for longer than a seed waits, so an invariant must wait until it has finished. */
+  readonly recoversSlowly?: boolean;
   /** A sentence for each piece of work that is running, due soon or failing. */
   unfinished(): Promise<string[]>;
   /** The names of the work that is due much later, such as `job expire of orders`. */

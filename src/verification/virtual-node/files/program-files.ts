@@ -66,6 +66,7 @@ export function patchProgramFiles(patches: Patches): void {
     }
   }
 
+  for (const realpath of [fs.realpath, fs.realpathSync]) replace(realpath, 'native', () => realpath);
   for (const name of refused) {
     const refuse = (process: VirtualProcess) => () =>
       leave(process, `used fs.${name}`, 'use copyFile or mkdir');
@@ -115,7 +116,7 @@ function writeOutput(process: VirtualProcess, data: unknown): number {
 function absolutePath(workingFolder: string, given: unknown): string | undefined {
   if (given instanceof URL) return fileURLToPath(given);
   if (given instanceof Uint8Array) return resolve(workingFolder, Buffer.from(given).toString());
-  return typeof given === 'string' ? resolve(workingFolder, given) : undefined;
+  return typeof given === 'string' && given !== '' ? resolve(workingFolder, given) : undefined;
 }
 
 function opensToRead(name: string, options: unknown): boolean {

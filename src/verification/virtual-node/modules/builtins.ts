@@ -99,7 +99,6 @@ function ownProcess(thread: Thread): NodeJS.Process {
   };
   define('stdout', output(1));
   define('stderr', output(2));
-  define('emitWarning', (warning: unknown) => onOutput?.(String(warning)));
   define('argv', [process.execPath, machine.mainFile, ...args]);
   define('execArgv', []);
   for (const name of ['send', 'connected', 'disconnect', 'channel']) define(name, undefined);

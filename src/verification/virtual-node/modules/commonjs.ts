@@ -2,6 +2,7 @@ import NodeModule, { isBuiltin } from 'node:module';
 import { delimiter, dirname, extname, resolve as resolvePath } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type CompiledScript, cached, compile, compileScript } from './compile.ts';
+import { lowerHashCost } from './password-hashes.ts';
 import { type ModuleId, type Requirer, resolveRequire } from './toolchain.ts';
 
 /** What CommonJS needs from the rest of the loader. */
@@ -136,6 +137,7 @@ export class Scripts {
     const compiled = compile(file);
     if (compiled.format === 'json') module.exports = JSON.parse(compiled.text);
     if (compiled.format === 'commonjs') this.run(module, compiled);
+    lowerHashCost(file, module.exports);
   }
 
   #requireFor(module: ScriptModule): unknown {
