@@ -65,7 +65,11 @@ class StandaloneInstance {
   route(): Address | undefined {
     if (this.#isReady && !this.#hasListened) {
       const what = `was called, but ${this.#program.instance} listens on no port`;
-      const error = new LeftSimulation(what, 'name the file that starts the server', this.#program.standalone?.mainFile);
+      const error = new LeftSimulation(
+        what,
+        'name the file that starts the server',
+        this.#program.standalone?.mainFile,
+      );
       error.message += this.#lastOutput;
       this.#world.scheduler.fail(error);
     }
@@ -170,7 +174,9 @@ class StandaloneInstance {
     if (this.#hasBeenReady && wasDisturbed) return;
 
     const what = this.#hasBeenReady ? `${name} ${how}.` : `${name} cannot start: it ${how}.`;
-    this.#world.scheduler.fail(new HoldfastError('failed_precondition', what + this.#lastOutput, { cause }));
+    this.#world.scheduler.fail(
+      new HoldfastError('failed_precondition', what + this.#lastOutput, { cause }),
+    );
   }
 
   #restartLater(): void {

@@ -9,10 +9,12 @@ const argon2Entry = /[\\/]node_modules[\\/]argon2[\\/]argon2\.c?js$/;
 const bcryptRoundsMin = 4;
 const cheapArgon2 = { memoryCost: 2_048, timeCost: 2, parallelism: 1 };
 
-const fewRounds = (rounds: unknown = bcryptRoundsMin): unknown => (typeof rounds === 'number' ? bcryptRoundsMin : rounds);
+const fewRounds = (rounds: unknown = bcryptRoundsMin): unknown =>
+  typeof rounds === 'number' ? bcryptRoundsMin : rounds;
 
 /** With a salt of the caller's, the result may be a key, which must not change. */
-const cheapOptions = (options: unknown): unknown => (Object(options).salt ? options : { ...Object(options), ...cheapArgon2 });
+const cheapOptions = (options: unknown): unknown =>
+  Object(options).salt ? options : { ...Object(options), ...cheapArgon2 };
 
 /** Changes the exports of a script, if they are those of bcrypt, bcryptjs or argon2. */
 export function lowerHashCost(file: string, exports: unknown): void {

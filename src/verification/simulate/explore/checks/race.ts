@@ -31,6 +31,12 @@ interface SerialResults {
   readonly otherFirst: Observation;
 }
 
+/** Locks in Redis commonly last for up to 30 s. */
+const redisLockStallMs = 31_000;
+
+const redisPoints = ({ points }: Observation): number =>
+  points.filter(({ tables }) => tables.some((table) => table.startsWith('redis.'))).length;
+
 /** A call that runs while another is held leaves the tables of some serial order, or one gives way. */
 export const isSerializable =
   (race: Race): Check =>
@@ -50,10 +56,11 @@ export const isSerializable =
     const found = await overlap(state, race, serial, 0);
     const violation = await judge(state, race, serial, found, 0);
     const wasLockedOut = !found.replies.every(isSuccess) && serial.heldFirst.replies.every(isSuccess);
-    if (violation !== undefined || !wasLockedOut || !race.mayStall) return violation;
+    const hasPolledLock = redisPoints(found) > redisPoints(serial.heldFirst);
+    if (violation !== undefined || !(wasLockedOut || hasPolledLock) || !race.mayStall) return violation;
 
-    const stalled = await overlap(state, race, serial, limits.leaseStallMs);
-    return judge(state, race, serial, stalled, limits.leaseStallMs);
+    const stallMs = redisPoints(found) > 0 ? redisLockStallMs : limits.leaseStallMs;
+    return judge(state, race, serial, await overlap(state, race, serial, stallMs), stallMs);
   };
 
 function overlap(
