@@ -1,44 +1,110 @@
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { postgresUrl } from 'holdfast/database/testing/postgres';
-import { simulate } from 'holdfast/simulate';
-import scenario from '../../templates/app/scenario.ts';
+import { SimulationFailure, simulate } from 'holdfast/simulate';
+import { exploreApp, gallery } from '../../simulations/gallery/gallery.ts';
 import { report, target } from '../measure/report.ts';
 
 const seeds = 60;
-const inTemplate = (file: string): URL => new URL(`../../templates/${file}`, import.meta.url);
-const systems = {
-  services: { services: ['orders', 'payments', 'mail'].map((name) => inTemplate(`app/${name}.ts`)) },
-  'with gateway and registry': { config: inTemplate('holdfast.config.ts') },
-};
-const engines = [
-  { engine: 'SQLite', postgres: undefined, perSMin: 20 },
-  { engine: 'PostgreSQL', postgres: postgresUrl, perSMin: 5 },
-];
+const heapSampleMs = 3_000;
+const released = process.env.HOLDFAST_BENCH_RELEASED;
 
-/** How many seeds of the `init` shop's scenario one process simulates in a second. */
+interface Measured {
+  readonly title: string;
+  readonly lines: string[];
+  readonly targets: string[];
+}
+
+/** How fast exploration finds bugs and covers a service, and how fast random seeds run. */
 export async function benchSimulate(): Promise<void> {
-  const lines = ['| database | processes | seeds/s | virtual time / real time |', '|---|---|---:|---:|'];
-  const targets: string[] = [];
-  for (const { engine, postgres, perSMin } of engines) {
-    for (const [name, system] of Object.entries(systems)) {
-      await simulate({ ...scenario, ...system, postgres, seeds: 10 });
-      const startMs = performance.now();
-      const { virtualMs } = await simulate({ ...scenario, ...system, postgres, seeds });
-      const elapsedMs = performance.now() - startMs;
-      const perS = (1_000 * seeds) / elapsedMs;
-      lines.push(`| ${engine} | ${name} | ${perS.toFixed(1)} | ${(virtualMs / elapsedMs).toFixed(0)} |`);
-      if (name === 'services')
-        targets.push(target(`${perSMin} seeds/s on ${engine}`, perS >= perSMin, perS.toFixed(1)));
-    }
-  }
+  const parts = [await findBugs(), await exploreWideService(), playSeeds()];
   report('simulate', [
-    { title: 'The shop', lines },
-    { title: 'Targets', lines: targets },
+    ...parts,
+    { title: 'Targets', lines: parts.flatMap(({ targets }) => targets) },
     { title: 'Method', lines: method },
   ]);
 }
 
+async function findBugs(): Promise<Measured> {
+  const lines = ['| application | found | CPU, s |', '|---|---|---:|'];
+  const times: number[] = [];
+
+  for (const app of gallery) {
+    const before = process.cpuUsage();
+    const postgres = 'needsPostgres' in app ? postgresUrl : undefined;
+    const isFound = await exploreApp(app.name, { isFixed: false, postgres }).then(
+      () => false,
+      (error: unknown) => error instanceof SimulationFailure || Promise.reject(error),
+    );
+    const { user, system } = process.cpuUsage(before);
+    const cpuS = (user + system) / 1e6;
+    times.push(isFound ? cpuS : Number.MAX_VALUE);
+    lines.push(`| ${app.name} | ${isFound ? 'yes' : 'no'} | ${cpuS.toFixed(1)} |`);
+  }
+
+  const medianS = times.sort((a, b) => a - b)[Math.floor(times.length / 2)] ?? 0;
+  const targets = [target('the median bug within 5 s of CPU', medianS <= 5, medianS.toFixed(1))];
+  return { title: 'The gallery, without scenarios', lines, targets };
+}
+
+async function exploreWideService(): Promise<Measured> {
+  setFlagsFromString('--expose-gc');
+  const collect: () => void = runInNewContext('gc');
+  const heapsMib: number[] = [];
+  const sampling = setInterval(() => {
+    collect();
+    heapsMib.push(Math.round(process.memoryUsage().heapUsed / 2 ** 20));
+  }, heapSampleMs);
+
+  const startMs = performance.now();
+  const services = [new URL('./wide-service.ts', import.meta.url)];
+  const { exploration } = await simulate({ services, seeds: 0 }).finally(() => clearInterval(sampling));
+  const elapsedS = (performance.now() - startMs) / 1_000;
+
+  const half = Math.ceil(heapsMib.length / 2);
+  const growth = Math.max(...heapsMib.slice(-half)) / Math.max(...heapsMib.slice(0, half));
+  const { reached = [], pairs, points, trials } = exploration ?? {};
+  return {
+    title: 'A service of 20 operations',
+    lines: [
+      '| operations reached | pairs | points | trials | seconds | largest live heap, MiB |',
+      '|---:|---:|---:|---:|---:|---:|',
+      `| ${[reached.length, pairs, points, trials, elapsedS.toFixed(0), Math.max(...heapsMib)].join(' | ')} |`,
+    ],
+    targets: [
+      target('20 operations within 120 s', elapsedS <= 120 && reached.length === 20, elapsedS.toFixed(0)),
+      target('live heap of the second half / the first at most 1.25', growth <= 1.25, growth.toFixed(2)),
+    ],
+  };
+}
+
+function playSeeds(): Measured {
+  const lines = ['| database | seeds/s | seeds/s of d9fa2841 |', '|---|---:|---:|'];
+  const targets: string[] = [];
+
+  for (const [engine, url] of Object.entries({ SQLite: [], PostgreSQL: [postgresUrl] })) {
+    const measure = (checkout: string): number => {
+      const args = [join(import.meta.dirname, 'seeds.ts'), checkout, String(seeds), ...url];
+      return Number(execFileSync(process.execPath, args, { encoding: 'utf8' }));
+    };
+    const perS = measure(join(import.meta.dirname, '../..'));
+    const releasedPerS = released === undefined ? undefined : measure(released);
+    lines.push(`| ${engine} | ${perS.toFixed(1)} | ${releasedPerS?.toFixed(1) ?? 'not measured'} |`);
+
+    if (releasedPerS === undefined || engine !== 'SQLite') continue;
+    const ratio = perS / releasedPerS;
+    targets.push(target('seeds/s on SQLite / that of d9fa2841 at least 1.7', ratio >= 1.7, ratio.toFixed(2)));
+  }
+  return { title: "Random seeds of the shop's scenario", lines, targets };
+}
+
 const method = [
-  `\`npm run bench -- simulate\`. One process plays ${seeds} seeds of the \`init\` shop's scenario,`,
-  'after 10 to warm up, with all kinds of faults. Each seed starts two instances of each of three services.',
-  'PostgreSQL runs on the same machine, and the time includes creating and removing its databases.',
+  '`npm run bench -- simulate`. One process explores each application with generated calls. The time of a bug',
+  'includes confirming and shortening it, and exploring on; a bug that is missed counts as infinite.',
+  `The live heap is read after a collection every ${heapSampleMs / 1_000} s.`,
+  `A new process plays ${seeds} seeds of the \`init\` shop, after ${seeds / 6} to warm up, with all kinds of faults:`,
+  'the gateway, the registry and two instances of each of three services. PostgreSQL runs on the same machine.',
+  '`HOLDFAST_BENCH_RELEASED` names an installed checkout of d9fa2841, which is measured in turn.',
 ];

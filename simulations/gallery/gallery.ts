@@ -31,3 +31,13 @@ export async function simulateApp(
   const { scenario } = await import(url.href);
   return simulate({ ...scenario, ...options, services: [url], env: { FIXED: String(isFixed) } });
 }
+
+/** Explores an application with generated calls, without its workload and its invariant. */
+export async function exploreApp(
+  name: string,
+  { isFixed, ...options }: Omit<GalleryRun, 'seeds'>,
+): ReturnType<typeof simulate> {
+  const url = new URL(`./${name}.ts`, import.meta.url);
+  const { externals } = (await import(url.href)).scenario;
+  return simulate({ ...options, externals, seeds: 0, services: [url], env: { FIXED: String(isFixed) } });
+}

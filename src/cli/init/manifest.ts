@@ -12,6 +12,13 @@ export interface Manifest {
   readonly devDependencies: Readonly<Record<string, string>>;
 }
 
+const shopTests = [
+  'holdfast db types --check',
+  'holdfast node --test',
+  'holdfast simulate --generated --seeds 0',
+  'holdfast simulate --seeds 30',
+];
+
 /** The package.json of a new project: what its files import, at the versions that Holdfast is tested with. */
 export function manifestFor(folderName: string, files: Files, source: string): Manifest {
   const versions = dependenciesIn(packageFolder);
@@ -34,7 +41,7 @@ export function manifestFor(folderName: string, files: Files, source: string): M
     scripts: {
       start: 'holdfast up --watch',
       test: files.has('app/scenario.ts')
-        ? 'holdfast db types --check && holdfast node --test && holdfast simulate --seeds 30'
+        ? shopTests.join(' && ')
         : 'holdfast node --test',
       check: page === undefined ? 'tsc' : `tsc && tsc -p ${page}`,
       ...(page !== undefined && { build: buildCommand(page) }),

@@ -1,0 +1,132 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { afterAll, expect, it, vi } from 'vitest';
+import { z } from 'zod';
+import { defineApi, implement } from '../../../application/api/index.ts';
+import { simulate } from '../../../operations/scenario/index.ts';
+import { boards, bookings, parcels, prices, Tickets, tickets } from '../testing/fixtures/applications.ts';
+
+vi.setConfig({ testTimeout: 180_000 });
+const reportFolder = mkdtempSync(`${tmpdir()}/holdfast-pages-`);
+afterAll(() => rmSync(reportFolder, { recursive: true }));
+
+/** Resolves to the summary or to the failure, which both have the exploration. */
+const explore = (service, options = {}) =>
+  simulate({ services: [service], seeds: 0, reportFolder, ...options }).catch((error) =>
+    error.exploration ? error : Promise.reject(error),
+  );
+const idsOf = ({ exploration }) => exploration.findings.map(({ id }) => id).sort();
+
+const closeOne = async ({ client }) => client(Tickets).close(await client(Tickets).open());
+
+it.each([
+  ['a quota behind a cookie', boards, ['ownership:boards.rename', 'race:boards.create-boards']],
+  ['a delayed job that races with a call', bookings, ['race:the-next-timer-bookings']],
+  ['a cache in each instance', prices, ['instances:prices.get']],
+  ['a job that cannot run twice', parcels, ['background:job-pack-of-parcels']],
+])('finds %s, and passes its correction', async (_, application, ids) => {
+  expect(idsOf(await explore(application(false)))).toEqual(ids);
+  const corrected = await explore(application(true));
+  expect(corrected.exploration).toMatchObject({ findings: [], unreached: [] });
+});
+
+it('explains a crash with its line, its rows and the fewest calls, and replays it', async () => {
+  const failure = await explore(tickets(false));
+  const [finding] = failure.exploration.findings;
+  expect(finding.title).toMatch(/^`tickets.close` crashed after a commit to `tickets` \(applications.ts:\d+\)/);
+  expect(finding.history).toEqual([expect.stringMatching(/^tickets.open\(\) → ok/)]);
+  expect(failure.message).toMatch(/Allowed \(running it once\):.*! \+ tickets.audit/s);
+  expect(readFileSync(failure.page, 'utf8')).toMatch(/commits to tickets.*during #1 POST \/tickets\/\w{4}…\/close/);
+
+  const replayed = await explore(tickets(false), { replay: finding.id });
+  expect(replayed.exploration.findings).toEqual([finding]);
+});
+
+it.each([
+  ['typed calls', closeOne, 'crash:tickets.close'],
+  [
+    'fetch',
+    async ({ address }) => {
+      const { id } = await (await fetch(`${address('tickets')}/tickets`, { method: 'POST' })).json();
+      await fetch(`${address('tickets')}/tickets/${id}/close`, { method: 'POST' });
+    },
+    'crash:POST-/tickets/-/close',
+  ],
+  [
+    'rows of its own and a request',
+    async ({ database, request }) => {
+      const id = crypto.randomUUID();
+      await database('tickets').insertInto('tickets').values({ id, state: 'open' }).execute();
+      await request('tickets', { method: 'POST', path: `/tickets/${id}/close` });
+    },
+    'crash:POST-tickets/tickets/-/close',
+  ],
+])('breaks a happy path that uses %s', async (_, workload, id) => {
+  expect(idsOf(await explore(tickets(false), { workload }))).toEqual([id]);
+});
+
+it.each([
+  [{ ignore: ['audit'] }, []],
+  [{ faults: ['pause'] }, []],
+  [{ accept: { 'crash:tickets.close': 'The audit is best effort.' } }, ['accepted']],
+])('passes with %j', async (options, severities) => {
+  const { seeds, exploration } = await explore(tickets(false), { workload: closeOne, seeds: 2, ...options });
+  expect(seeds).toBe(2);
+  expect(exploration.findings.map(({ severity }) => severity)).toEqual(severities);
+});
+
+it('crashes a scenario with an invariant at each point, but only when asked', async () => {
+  const scenario = {
+    workload: (simulated) => closeOne(simulated).catch(() => {}),
+    async invariant({ database }) {
+      const rows = (table) => database('tickets').selectFrom(table).selectAll();
+      const closed = await rows('tickets').where('state', '=', 'closed').execute();
+      return closed.length === (await rows('audit').execute()).length;
+    },
+    settleMs: 0,
+  };
+  const { message } = await explore(tickets(false), { ...scenario, explore: true });
+  expect(message).toMatch(/^tickets-\d crashes after a commit to tickets .*: The invariant returned false/);
+  expect(await explore(tickets(true), { ...scenario, seeds: 1 })).not.toHaveProperty('exploration');
+});
+
+it('says what an operation that never succeeds needs, and takes it from the setup', async () => {
+  const api = defineApi('vault', {
+    ping: { input: z.string().refine((text) => text === 'hello').meta({ examples: ['hello'] }) },
+    open: { input: z.object({ pin: z.string() }), errors: { wrong: z.null() } },
+  });
+  const open = ({ pin }, { fail }) => (pin === 'sesame' ? undefined : Promise.reject(fail('wrong', null)));
+  const vault = implement(api, { handlers: { ping() {}, open } });
+
+  expect((await explore(vault)).warnings).toEqual([expect.stringMatching(/^vault.open never succeeded: wrong\. .*setup/)]);
+  expect((await explore(vault, { setup: () => ({ pin: 'sesame' }) })).warnings).toEqual([]);
+});
+
+it('goes on after a finding, with awkward text and boundaries', async () => {
+  const api = defineApi('odd', {
+    encode: { input: z.object({ text: z.string() }) },
+    pick: { input: z.object({ month: z.int().min(1).max(12) }) },
+    forget: {},
+  });
+  const handlers = {
+    encode: ({ text }) => void btoa(text),
+    pick: ({ month }) => void Array(12).fill('')[month].length,
+    forget: () => void setTimeout(() => JSON.parse('{'), 1),
+  };
+  expect(idsOf(await explore(implement(api, { handlers })))).toEqual([
+    'error:odd.encode',
+    'error:odd.pick',
+    'exception:odd.forget',
+  ]);
+});
+
+it('does not pass when the budget ends before anything was tested', async () => {
+  expect((await explore(tickets(true), { budgetMs: 0.001 })).message).toContain('tested nothing');
+});
+
+it.each([
+  [{ ignore: ['audits'] }, 'ignore names audits, which is no table'],
+  [{ accept: { 'crash:tickets.close': '' } }, 'accept must map the ids of findings to reasons'],
+  [{ setup: {} }, 'setup must be a function.'],
+  [{ budgetMs: -1 }, 'budgetMs must be a positive number'],
+])('refuses %j', (options, message) => expect(explore(tickets(true), options)).rejects.toThrow(message));
