@@ -1,6 +1,6 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { expect, it } from 'vitest';
-import { gallery, simulateApp } from './gallery.ts';
+import { exploreApp, gallery, simulateApp } from './gallery.ts';
 
 it.each(gallery)(
   'finds the bug of $name, and passes that seed once it is fixed',
@@ -12,3 +12,9 @@ it.each(gallery)(
   },
   60_000,
 );
+
+it.each(gallery)('finds the bug of $name without its scenario', async ({ name, check, needsPostgres }) => {
+  const postgres = needsPostgres && postgresUrl;
+  const { exploration } = await exploreApp(name, { isFixed: false, postgres }).catch((error) => error);
+  expect(exploration.findings).toContainEqual(expect.objectContaining({ check, severity: 'failure' }));
+}, 120_000);

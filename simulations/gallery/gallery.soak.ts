@@ -1,6 +1,6 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { expect, inject, it } from 'vitest';
-import { gallery, simulateApp } from './gallery.ts';
+import { exploreApp, gallery, simulateApp } from './gallery.ts';
 
 const seeds = inject('isFull') ? 1_000 : 100;
 
@@ -10,4 +10,12 @@ it.each(gallery)(`the corrected $name passes ${seeds} seeds`, async ({ name, nee
     seeds,
     warnings: [],
   });
+});
+
+it.each(gallery)('exploration finds nothing in the corrected $name', async ({ name, needsPostgres }) => {
+  const postgres = needsPostgres && postgresUrl;
+  for (let seed = 1; seed <= (inject('isFull') ? 10 : 1); seed++) {
+    const { exploration } = await exploreApp(name, { isFixed: true, seed, postgres });
+    expect(exploration).toMatchObject({ findings: [], unreached: [] });
+  }
 });

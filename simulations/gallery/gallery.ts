@@ -1,19 +1,19 @@
 import { simulate } from 'holdfast/testing';
 
-/** Each application has one bug, which `FIXED=true` corrects, and the failure that shows it. */
+/** Each application has one bug, which `FIXED=true` corrects, with the check and the failure that show it. */
 export const gallery = [
-  { name: 'check-then-insert', failure: 'Two users have the same name.' },
-  { name: 'lost-update', failure: 'A deposit was lost.', needsPostgres: true },
-  { name: 'write-skew', failure: 'No doctor is on call.', needsPostgres: true },
-  { name: 'retry-without-key', failure: 'An order was charged twice.' },
-  { name: 'call-inside-transaction', failure: 'The mails differ from the members.' },
-  { name: 'publish-after-commit', failure: 'An order is never shipped.' },
-  { name: 'state-in-memory', failure: 'A payment was paid out twice.' },
-  { name: 'missing-compensation', failure: 'A seat stays held.' },
-  { name: 'lease-after-pause', failure: 'Two invoices have one number.' },
-  { name: 'respond-before-write', failure: 'An acknowledged note was lost.' },
-  { name: 'timeout-as-failure', failure: 'A failed transfer was made.' },
-  { name: 'wall-clock-order', failure: 'An acknowledged change was ignored.' },
+  { name: 'check-then-insert', check: 'race', failure: 'Two users have the same name.' },
+  { name: 'lost-update', check: 'race', failure: 'A deposit was lost.', needsPostgres: true },
+  { name: 'write-skew', check: 'race', failure: 'No doctor is on call.', needsPostgres: true },
+  { name: 'retry-without-key', check: 'duplicate-effect', failure: 'An order was charged twice.' },
+  { name: 'call-inside-transaction', check: 'duplicate-effect', failure: 'The mails differ from the members.' },
+  { name: 'publish-after-commit', check: 'crash', failure: 'An order is never shipped.' },
+  { name: 'state-in-memory', check: 'instances', failure: 'A payment was paid out twice.' },
+  { name: 'missing-compensation', check: 'outside', failure: 'A seat stays held.' },
+  { name: 'lease-after-pause', check: 'race', failure: 'Two invoices have one number.' },
+  { name: 'respond-before-write', check: 'crash', failure: 'An acknowledged note was lost.' },
+  { name: 'timeout-as-failure', check: 'unknown-outcome', failure: 'A failed transfer was made.' },
+  { name: 'wall-clock-order', check: 'clock', failure: 'An acknowledged change was ignored.' },
 ] as const;
 
 export interface GalleryRun {

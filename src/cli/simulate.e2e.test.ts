@@ -52,12 +52,28 @@ it('generates calls that the shop passes, with the settings of its scenario', as
   edit('app/scenario.ts', /settleMs:/, "faults: ['delay'], $&");
   const { code, out } = await folder.run('simulate', '--generated', '--seeds', '5', '--workers', '1');
   expect(out).toMatch(
-    /mail\.inbox.*orders\.place.*payments\.charge.*payments\.refund.*Faults: delay \d+\.\n5 seeds passed/s,
+    /mail\.inbox.*orders\.place.*payments\.refund.*Explored 4 of 4.*Faults: delay \d+\.\n5 seeds passed/s,
   );
   expect(code).toBe(0);
 }, 120_000);
 
+it('reports a finding as JSON and JUnit, with a command that replays it', async () => {
+  const { folder, edit } = shop();
+  edit('app/mail.ts', /const mails =/, "throw new Error('<broken>'); $&");
+  edit('app/scenario.ts', /settleMs:/, "faults: [], $&");
+  const replay = ['simulate', '--generated', '--seed', '1', '--replay', 'error:mail.inbox'];
+  const { code, out, err } = await folder.run(...replay, '--json', '--junit', 'out/junit.xml', '--budget', '600');
+
+  expect(JSON.parse(out)).toMatchObject({ passed: false, exploration: { findings: [{ check: 'error' }] } });
+  expect(err).toContain(`Replay it with: npx holdfast ${replay.join(' ')}\n`);
+  expect(readFileSync(join(folder.path, 'out/junit.xml'), 'utf8')).toMatch(
+    /failures="1".*name="error:mail.inbox"><failure.*&#60;broken&#62;/s,
+  );
+  expect(code).toBe(1);
+}, 120_000);
+
 it.each([
+  [['--budget', '2m'], '--budget must be a whole number from 1, not "2m".'],
   [['--seeds', 'many'], '--seeds must be a whole number from 1, not "many".'],
   [['nope.ts'], 'There is no system and no file nope.ts.'],
   [['--postgres'], '--postgres needs a URL, or DATABASE_URL.'],

@@ -53,6 +53,7 @@ export function withFaults(
       const isMigration = options.kind !== undefined && options.kind !== 'exclusive';
       return slowly(async () => new FallibleSession(await engine.begin(options), user, isMigration));
     },
+    schemaChanged: async () => engine.schemaChanged?.(),
     settled: () => engine.settled(),
     isReady: () => engine.isReady(),
     servers: () => engine.servers(),

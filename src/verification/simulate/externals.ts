@@ -62,14 +62,15 @@ export class ExternalServer {
     if (body === undefined) return;
     const what = `${method} ${path.split('?', 1)}`;
     const world = this.#world;
-    const isForcedAt = async (phase: 'before' | 'after'): Promise<boolean> => {
+    const reach = async (phase: 'before' | 'after'): Promise<World['forcedFailure']> => {
       const held = sender && world.reach(sender, { kind: 'request', phase, tables: [this.#origin.host] });
-      const isForced = world.takeForcedFailure() !== undefined;
+      const failure = world.takeForcedFailure();
       await held;
-      return isForced;
+      return failure;
     };
 
-    if (await isForcedAt('before')) return void outgoing.writeHead(500).end();
+    const forcedStatus = await reach('before');
+    if (forcedStatus !== undefined) return void outgoing.writeHead(Number(forcedStatus)).end('{}');
     const fault = world.strikes('external', this.#process.name, what, (each) => describe(each, what));
     const trouble = fault && troubleOf(fault);
     const durationMs = fault?.durationMs ?? 0;
@@ -94,7 +95,7 @@ export class ExternalServer {
       throw new TypeError(`The stand-in for ${this.#origin.origin} must return a Response.`);
     if (response.status < 400) this.accepted.push(received);
 
-    if ((await isForcedAt('after')) || trouble === 'lost') return void incoming.socket.resetAndDestroy();
+    if ((await reach('after')) || trouble === 'lost') return void incoming.socket.resetAndDestroy();
     outgoing.writeHead(response.status, [...response.headers].flat());
     // The caller may be gone.
     await pipeline(response.body ?? [], outgoing).catch(() => {});

@@ -42,13 +42,14 @@ export function applicationSite(): string | undefined {
   const { stack = '' } = new Error();
   Error.stackTraceLimit = stackTraceLimit;
 
-  for (const frame of stack.split('\n')) {
+  const [inner, ...outer] = stack.split('\n').flatMap((frame) => {
     const isPlatform = frame.includes(platformFolder) && !frame.includes('/testing/fixtures/');
-    if (isPlatform || /node_modules|node:/.test(frame)) continue;
-    const site = /([^/\\]+:\d+):\d+\)?$/.exec(frame)?.[1];
-    if (site !== undefined) return site;
-  }
-  return undefined;
+    if (isPlatform || /node_modules|node:/.test(frame)) return [];
+    return /([^/\\]+:\d+):\d+\)?$/.exec(frame)?.[1] ?? [];
+  });
+  // The innermost line may be in a function that all queries share.
+  const caller = outer.find((site) => site.split(':')[0] !== inner?.split(':')[0]);
+  return caller === undefined ? inner : `${inner} from ${caller}`;
 }
 
 /** Whether a point concerns only the platform's own tables. */

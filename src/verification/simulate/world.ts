@@ -56,7 +56,7 @@ export class World {
   /** Lets the explorer see each point, and hold the work there until the promise resolves. */
   onPoint: ((process: VirtualProcess, point: FaultPoint) => Promise<void> | undefined) | undefined;
   /** Set by the explorer at the point before a commit or an outside request, to make that one fail. */
-  forcedFailure: 'rollback' | 'lost' | '500' | undefined;
+  forcedFailure: 'rollback' | 'lost' | '400' | '500' | undefined;
   /** Counts the points at which something may have been written. */
   writeCount = 0;
   /** Whether anything but a migration has written to an application's table. */

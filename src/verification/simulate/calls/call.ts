@@ -72,6 +72,8 @@ export interface Call {
   readonly input: unknown;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly caller?: Caller | undefined;
+  /** It tries an unusual input, and is only run alone. */
+  readonly isProbe?: boolean | undefined;
 }
 
 /** A call that has been made, with the rows that it added or changed. */

@@ -174,14 +174,16 @@ export class Examiner {
     if (second.isWriter && first !== second && coverage.isDue(`order ${kind}`, 1))
       await this.#reorder(held, other, overlap);
 
-    // A quota shows only in the state in which one more call exhausts it, and any state may be that one.
-    const gaps = gapsOf(first.alone);
+    if (gapsOf(first.alone).length === 0) return;
     const state = this.#stateFor(held, other);
     const isCostly = state.mode.isFresh || movesClock(held) || movesClock(other);
-    const samples = isCostly || !second.isWriter ? 1 : isSameOperation ? Infinity : limits.pairSamples;
-    if (gaps.length === 0 || !coverage.isDue(`pair ${kind}`, samples)) return;
+    const samples = isCostly || !second.isWriter ? 1 : limits.pairSamples;
+    // A quota shows only in the state in which one more call exhausts it, and any write may lead there.
+    const mayExhaust = isSameOperation && second.isWriter && !isCostly && this.#wasJustAffected(first);
+    if (!coverage.isDue(`pair ${kind}`, samples) && !mayExhaust) return;
 
     const forward = await state.serial(held, [other, 1]);
+    if (!coverage.isDue(`pair ${kind} ${pathOf(forward)}`, samples)) return;
     if (await this.#run(succeeds(other, held), held, other)) return;
     if (!second.isWriter && state.comparison.isSame(forward, first.alone)) return;
     const backward = await state.serial(other, [held, 1]);
@@ -201,13 +203,19 @@ export class Examiner {
     // Two calls in one process may also share a variable.
     const sharesInstance = isSameOperation && first !== second && coverage.isDue(`shared ${kind}`, 1);
     coverage.notePair(held, other);
-    for (const point of gaps.toReversed()) {
+    for (const point of gapsOf(first.alone).toReversed()) {
       coverage.notePoint(held, point);
       for (const instance of sharesInstance ? [1, 0] : [1]) {
         const race = { held, other, point, instance, mayStall: this.#allows('pause') };
         if (await this.#run(isSerializable(race), held, other)) return;
       }
     }
+  }
+
+  /** Whether the last call of the history wrote a table that this one uses. */
+  #wasJustAffected({ alone }: Candidate): boolean {
+    const written = this.#restored.history.at(-1)?.written ?? {};
+    return alone.points.some(({ service, tables }) => tables.some((table) => `${service}.${table}` in written));
   }
 
   async #reorder(first: Call, second: Call, overlap: string): Promise<void> {

@@ -1,7 +1,7 @@
 import { describeError, HoldfastError, must, Prng } from '../../../foundation/std/index.ts';
 import type { Call, CallSource, Step } from '../calls/call.ts';
 import { describeCall } from '../report/describe.ts';
-import { type Evidence, type Explored, findingId, isWarning } from '../report/finding.ts';
+import { type Evidence, type Explored, findingId } from '../report/finding.ts';
 import { endsSimulation, type Run } from '../run.ts';
 import type { FaultKind } from '../world.ts';
 import { type Candidate, movesClock, tablesAt, timerCall } from './candidate.ts';
@@ -43,6 +43,7 @@ export class Explorer {
   readonly #findings = new Findings();
   /** The operations that have ended a process. They are not called again. */
   readonly #fatal = new Set<string>();
+  #isCutShort = false;
 
   constructor(options: ExplorerOptions) {
     this.#options = options;
@@ -88,7 +89,7 @@ export class Explorer {
     const { trials, starts } = this.#sessions;
     const budget = limits.trialsBase + limits.trialsPerOperation * source.operations.length;
     const isSpent = !source.isScript && trials + limits.trialsPerStart * starts > budget;
-    return isSpent || this.#findings.confirmed.has(until) || isOutOfTime();
+    return isSpent || this.#isCutShort || this.#findings.confirmed.has(until) || isOutOfTime();
   }
 
   /** Learns what the system does without any call. Resolves to false if it never comes to rest. */
@@ -115,7 +116,7 @@ export class Explorer {
   }
 
   async #walkRepeatedly(): Promise<void> {
-    const { source, isFailure } = this.#options;
+    const { source, isFailure, until } = this.#options;
     const coverage = this.#coverage;
 
     for (let index = 0, idleWalks = 0; !this.#isOver(); index++) {
@@ -124,23 +125,26 @@ export class Explorer {
       await this.#walk(index, history).catch((error: unknown) => this.#noteException(error, history));
       idleWalks = coverage.discoveries === discoveries ? idleWalks + 1 : 0;
 
-      // With a failure to report and every operation seen, the user is better served by an early answer.
-      const hasFailed = [...this.#findings.confirmed.values()].some(
-        (each) => !isWarning(each.check) && isFailure(each),
-      );
       const hasReachedAll = source.operations.every(({ name }) => coverage.hasSucceeded(name));
-      if (source.isScript || (hasFailed && (hasReachedAll || idleWalks > 0))) return;
-      if (index + 1 >= limits.walksMin && idleWalks >= limits.idleWalksMax * (hasReachedAll ? 1 : 2))
-        return;
+      const patience = Math.min(Math.max(this.#writerCount, limits.idleWalksMin), limits.idleWalksMax);
+      if (source.isScript || idleWalks >= patience * (hasReachedAll ? 1 : 2)) return;
+
+      // With a failure to report and every operation seen, the user is better served by an early answer.
+      const hasFailed = [...this.#findings.confirmed.values()].some(isFailure);
+      const hasLookedOn = this.#sessions.trials > limits.trialsPerOperationIfFailed * source.operations.length;
+      this.#isCutShort = until === undefined && hasFailed && hasLookedOn && (hasReachedAll || idleWalks > 0);
     }
+  }
+
+  get #writerCount(): number {
+    return this.#options.source.operations.filter(({ method }) => method !== 'GET').length;
   }
 
   async #walk(index: number, history: Step[]): Promise<void> {
     const { source, faults } = this.#options;
     const coverage = this.#coverage;
     const parts = { coverage, findings: this.#findings, faults, isOver: () => this.#isOver() };
-    const writerCount = source.operations.filter(({ method }) => method !== 'GET').length;
-    const depth = Math.min(limits.depthBase + writerCount, limits.depthMax);
+    const depth = Math.min(limits.depthBase + this.#writerCount, limits.depthMax);
     const walk = new Walk(coverage, this.#random, depth, index % 2 === 1);
 
     while (!walk.isOver && !this.#isOver()) {
@@ -181,7 +185,7 @@ export class Explorer {
     for (const call of calls) {
       const { name, isPreparation } = call.operation;
       const isHopeless =
-        this.#fatal.has(name) || (coverage.stuckCounts.get(name) ?? 0) >= limits.suspicionsMax;
+        this.#fatal.has(name) || (coverage.stuckCounts.get(name) ?? 0) >= limits.stuckCallsMax;
       if (isPreparation || isHopeless || this.#isOver()) continue;
 
       // Clocks cannot go back, so moving them costs a fresh start.
@@ -190,7 +194,7 @@ export class Explorer {
         if (!coverage.isDue(`clock ${history.at(-1)?.call.operation.name}`, isCovered ? 1 : 3)) continue;
       }
       const candidate = await examiner.tryAlone(call);
-      if (candidate !== undefined) candidates.push(candidate);
+      if (candidate !== undefined && !call.isProbe) candidates.push(candidate);
     }
     return candidates;
   }

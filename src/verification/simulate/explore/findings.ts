@@ -9,11 +9,13 @@ const idOf = ({ check, subject }: Violation): string => findingId(check, subject
 /** Runs checks, and keeps each distinct violation that fresh starts of the system confirm. */
 export class Findings {
   readonly confirmed = new Map<string, Evidence>();
-  /** How often each suspicion did not repeat. */
-  readonly #dismissals = new Map<string, number>();
+  /** How often each suspicion has been followed up. */
+  readonly #investigations = new Map<string, number>();
+  /** The suspicions that repeated with restored tables, but not from a fresh start. */
+  readonly #doubts = new Set<string>();
 
   get unconfirmed(): string[] {
-    return [...this.#dismissals.keys()].filter((id) => !this.confirmed.has(id));
+    return [...this.#doubts].filter((id) => !this.confirmed.has(id));
   }
 
   has(check: CheckName, subject: string): boolean {
@@ -26,8 +28,12 @@ export class Findings {
     if (suspected === undefined) return false;
 
     const id = idOf(suspected);
-    const isOpen = !this.confirmed.has(id) && (this.#dismissals.get(id) ?? 0) < limits.suspicionsMax;
-    if (isOpen) await this.#investigate(check, suspected, state);
+    const count = this.#investigations.get(id) ?? 0;
+    if (count >= limits.investigationsMax) this.#doubts.add(id);
+    else if (!this.confirmed.has(id)) {
+      this.#investigations.set(id, count + 1);
+      await this.#investigate(check, suspected, state);
+    }
     return this.confirmed.has(id) && !isWarning(suspected.check);
   }
 
@@ -37,27 +43,33 @@ export class Findings {
       const violation = await check(from);
       return violation && idOf(violation) === id ? violation : undefined;
     };
-    const dismiss = (): void => void this.#dismissals.set(id, (this.#dismissals.get(id) ?? 0) + 1);
 
-    // Restoring tables does not reset memory, so trials may repeat only from a fresh start.
-    let mode = suspected.check === 'instances' ? { isFresh: true } : state.mode;
-    for (let isStudied = suspected.allowed.length === 0; !isStudied; ) {
-      const studied = state.with({ ...mode, isHasty: suspected.check !== 'residue' });
-      if (!(await repeat(studied))) return mode.isFresh ? dismiss() : undefined;
-      isStudied = await studied.study();
-      if (isStudied && !(await repeat(studied))) return;
-      if (!isStudied && mode.isFresh) return dismiss();
-      if (!isStudied) mode = { isFresh: true };
-    }
+    const studied = await study(suspected, state, repeat);
+    if (studied === undefined) return;
+    this.#doubts.add(id);
 
-    const shortest = await shrink(state.with({ ...mode, isHasty: true }), repeat);
-    for (const history of new Set([shortest, state.history])) {
-      const fresh = state.with({ isFresh: true, isCareful: true }, history);
-      const violation = await repeat(fresh);
-      if (violation !== undefined) return void this.confirmed.set(id, evidenceOf(violation, fresh));
+    // Shrinking tries many histories, so one of them may fail by chance. Two more starts rule that out.
+    for (const history of new Set([await shrink(studied, repeat), state.history])) {
+      if (!(await repeat(state.with({ ...studied.mode, isFresh: true }, history)))) continue;
+      const careful = state.with({ isFresh: true, isCareful: true }, history);
+      const violation = await repeat(careful);
+      if (violation !== undefined) return void this.confirmed.set(id, evidenceOf(violation, careful));
     }
-    dismiss();
   }
+}
+
+/** Learns more of what is arbitrary. Resolves to a state in which the violation remains, if there is one. */
+async function study({ check, allowed }: Violation, state: State, repeat: Check): Promise<State | undefined> {
+  if (allowed.length === 0) return state;
+
+  // Restoring tables does not reset memory, so trials may repeat only from a fresh start.
+  const needsFresh = state.mode.isFresh || check === 'instances';
+  for (const isFresh of needsFresh ? [true] : [false, true]) {
+    const studied = state.with({ isFresh, isHasty: check !== 'residue' });
+    if (!(await repeat(studied))) return undefined;
+    if (await studied.study()) return (await repeat(studied)) && studied;
+  }
+  return undefined;
 }
 
 /** Takes calls out of the history, in ever smaller groups, while the violation remains (Zeller's ddmin). */

@@ -4,9 +4,11 @@ export const limits = {
   trialsBase: 1_500,
   trialsPerOperation: 450,
   trialsPerStart: 12,
-  walksMin: 4,
-  /** Exploration ends after this many walks in a row that met no new behaviour. */
-  idleWalksMax: 3,
+  /** Exploration ends after as many walks without news as operations may write, within these bounds. */
+  idleWalksMin: 3,
+  idleWalksMax: 6,
+  /** After a failure, no further walk begins once there have been this many trials for each operation. */
+  trialsPerOperationIfFailed: 70,
   /** The calls of a walk: this many, and one more for each operation that may write. */
   depthBase: 6,
   depthMax: 30,
@@ -17,8 +19,10 @@ export const limits = {
   pointsPerCallMax: 40,
   /** How often undisturbed trials are repeated before a difference from them counts. */
   studyRuns: 8,
-  /** How often a suspicion that a fresh start did not confirm is followed up. */
-  suspicionsMax: 3,
+  /** How often one suspicion is followed up. */
+  investigationsMax: 6,
+  /** An operation is no longer called when it has left work unfinished this often. */
+  stuckCallsMax: 3,
   shrinkRunsMax: 30,
 
   /** A running system is replaced after this, because its rows expire and its finished timers add up. */

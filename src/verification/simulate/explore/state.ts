@@ -83,7 +83,7 @@ export class State {
       const waits = actions.some((action) => typeof action === 'number');
       if (actions.length === 0 || waits) continue;
       const isCostly = this.mode.isFresh || observation.hasSkippedTime;
-      for (let round = 0; round < (isCostly ? 2 : limits.studyRuns); round++) {
+      for (let round = 0; round < (isCostly ? limits.studyRuns / 2 : limits.studyRuns); round++) {
         if (!(await this.repeat(actions, round))) return false;
       }
     }

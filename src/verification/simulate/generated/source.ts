@@ -7,6 +7,9 @@ import { pick } from './scalars.ts';
 import { type Field, valueFor } from './schema-values.ts';
 
 const attemptsMax = 20;
+/** Once an operation has succeeded, it gets this many awkward inputs at each step, and in all. */
+const probesPerStep = 4;
+const probesMax = 40;
 /** Where there are public operations, one walk in this many calls the internal ones. */
 const internalWalkPeriod = 3;
 
@@ -17,6 +20,7 @@ export class GeneratedCalls implements CallSource {
   readonly isScript = false;
   readonly operations: readonly DescribedOperation[];
   readonly toleratesServerErrors: boolean;
+  readonly #probeCounts = new Map<string, number>();
   readonly #users: ScenarioSettings['users'];
 
   constructor(
@@ -43,7 +47,8 @@ export class GeneratedCalls implements CallSource {
       calls.push(first);
       if (operation.method !== 'GET') calls.push(await this.#vary(first, operation, situation, facts));
       if (!situation.hasSucceeded(operation.name)) calls.push(await generate());
-      if (random.chance(0.3)) calls.push(await generate(true));
+      else if (first !== undefined) calls.push(...(await this.#probes(first, operation, situation)));
+      if (random.chance(0.15)) calls.push(await generate(true));
 
       // More of the same reaches quotas, and an earlier call again finds what has changed since.
       const earlier = history.findLast(({ call }) => call.operation === operation)?.call;
@@ -93,6 +98,21 @@ export class GeneratedCalls implements CallSource {
     return undefined;
   }
 
+  /** Returns copies of a call that each have an awkward value in one field. */
+  async #probes(call: Call, operation: DescribedOperation, knowledge: Knowledge): Promise<Call[]> {
+    const count = this.#probeCounts.get(operation.name) ?? 0;
+    if (count >= probesMax || operation.input === undefined) return [];
+    this.#probeCounts.set(operation.name, count + probesPerStep);
+
+    const { random } = knowledge;
+    const probes: Call[] = [];
+    for (let index = 0; index < probesPerStep; index++) {
+      const input = mix(call.input, valueFor(operation.input, { random, isAwkward: true }), operation, random);
+      if ((await operation.accepts?.(input)) !== false) probes.push({ ...call, input, isProbe: true });
+    }
+    return probes;
+  }
+
   /** Returns a call that differs in one field or in its caller, and so competes for the same rows. */
   async #vary(
     call: Call | undefined,
@@ -110,14 +130,7 @@ export class GeneratedCalls implements CallSource {
     if (call.caller && rivals.length > 0 && random.chance(0.5))
       return { ...call, headers, caller: pick(random, rivals) };
 
-    const mix = (own: unknown, theirs: unknown): unknown => {
-      if (!isRecord(own) || !isRecord(theirs)) return theirs;
-      const differing = Object.keys(theirs).filter((key) => jsonOf(own[key]) !== jsonOf(theirs[key]));
-      const free = differing.filter((key) => !operation.path.includes(`:${key}`));
-      const key = pick(random, free.length > 0 ? free : differing);
-      return key === undefined ? own : { ...own, [key]: mix(own[key], theirs[key]) };
-    };
-    const input = mix(call.input, other.input);
+    const input = mix(call.input, other.input, operation, random);
     return (await operation.accepts?.(input)) === false ? other : { ...call, headers, input };
   }
 
@@ -155,4 +168,13 @@ function confirmPassword(input: unknown): void {
     if (password !== undefined && repeatsIt) input[key] = password;
     else confirmPassword(value);
   }
+}
+
+/** Takes one field from `theirs`, if possible one that is not in the path. */
+function mix(own: unknown, theirs: unknown, operation: DescribedOperation, random: Situation['random']): unknown {
+  if (!isRecord(own) || !isRecord(theirs)) return theirs;
+  const differing = Object.keys(theirs).filter((key) => jsonOf(own[key]) !== jsonOf(theirs[key]));
+  const free = differing.filter((key) => !operation.path.includes(`:${key}`));
+  const key = pick(random, free.length > 0 ? free : differing);
+  return key === undefined ? own : { ...own, [key]: mix(own[key], theirs[key], operation, random) };
 }

@@ -134,7 +134,7 @@ export function warningsOf({ findings, unreached, notes, isComplete }: Explorati
       ({ id, title, remedy, page }) => `${title}. ${remedy} [${[id, page ?? []].flat().join(', ')}]`,
     ),
     ...notes,
-    ...(isComplete ? [] : ['The exploration stopped before it had run out of new behaviour.']),
+    ...(isComplete ? [] : ['The exploration stopped early, so there may be more to find.']),
   ];
 }
 

@@ -16,6 +16,7 @@ const failures = {
   outside: 'Undo the earlier writes when the outside API fails, for example with a compensation.',
   'duplicate-effect':
     'Send the same Idempotency-Key with every attempt, and send it outside any transaction.',
+  'unknown-outcome': 'Treat a lost response as unknown: send it again with the same key, or ask for its state.',
   repeat: 'Give it an idempotencyKey, or declare `idempotent: false`.',
   clock: 'Order writes by a version or a counter in the database, not by the clocks of instances.',
   error: 'Handle this case, and refuse it with a declared failure or a status below 500.',
@@ -99,7 +100,7 @@ export interface Exploration {
   /** The distinct reads, commits and outside requests that were disturbed. */
   readonly points: number;
   readonly trials: number;
-  /** False if a budget ended it while it was still meeting new behaviour. */
+  /** False if a budget or a failure ended it before it had run out of new behaviour. */
   readonly isComplete: boolean;
   /** What was left out, and why. */
   readonly notes: readonly string[];

@@ -34,7 +34,7 @@ const columnList = ({ columns }: TableLayout): string => columns.map(identifier)
 
 const sqliteCounters = 'sqlite_sequence';
 const sqliteRows = ({ name, quoted }: TableLayout): string =>
-  name === sqliteCounters ? `${quoted} WHERE name NOT LIKE 'holdfast%'` : quoted;
+  name === sqliteCounters ? `${quoted} WHERE substr(name, 1, 9) <> 'holdfast_'` : quoted;
 
 const sqlite: Dialect = {
   // The counters are a table. They come last, because inserts change them.
@@ -75,7 +75,7 @@ const sqlite: Dialect = {
     return [
       `INSERT INTO ${sqliteCounters} SELECT value, 0 FROM json_each(${literal(JSON.stringify(names))})
         WHERE value NOT IN (SELECT name FROM ${sqliteCounters})`,
-      `UPDATE ${sqliteCounters} SET seq = seq + ${count} WHERE name NOT LIKE 'holdfast%'`,
+      `UPDATE ${sqliteCounters} SET seq = seq + ${count} WHERE substr(name, 1, 9) <> 'holdfast_'`,
     ];
   },
 };

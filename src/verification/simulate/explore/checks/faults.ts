@@ -1,5 +1,6 @@
 import { type Call, isSuccess, isUnknown } from '../../calls/call.ts';
-import { isBookkeeping } from '../../points.ts';
+import { leavesOf } from '../../calls/values.ts';
+import { describePoint, isBookkeeping } from '../../points.ts';
 import { clockTimer } from '../../tables/platform-work.ts';
 import { type Comparison, differenceOf, lineOf } from '../comparison.ts';
 import { limits } from '../limits.ts';
@@ -141,11 +142,14 @@ async function interrupt(
   if (isRetried && waitMs > 0) allowed.push(['running it later', await state.serial(waitMs, call)]);
   const violation = { subject: call.operation.name, title, calls, found, allowed };
 
+  if (fault === 'lost' && (await isTakenForRefusal(state, interruption, waitMs, found, once)))
+    return { ...violation, check: 'unknown-outcome', title: `${title}, and took that for a refusal` };
+
   const matches = allowed.filter(
     (each) => differingTables(comparison, found, [each], lenient, 'rows').length === 0,
   );
   if (isOutside && matches.length === 0)
-    return isAbandoned(comparison, found) ? { ...violation, check: 'outside' } : undefined;
+    return fault === '500' && isAbandoned(comparison, found) ? { ...violation, check: 'outside' } : undefined;
   // A caller that was told of a failure, or that the work is pending, expects no complete effect.
   if (!isRetried && comparison.response(call, found) !== comparison.response(call, once)) return undefined;
 
@@ -155,6 +159,35 @@ async function interrupt(
     other.timers.every((timer) => timer === clockTimer || found.timers.includes(timer));
   if (!matches.some(isComplete)) return isOutside ? undefined : { ...violation, check: 'crash' };
   return repeatedRequest(comparison, violation, matches);
+}
+
+/** Whether money has moved, and the application behaves exactly as if the outside API had declined. */
+async function isTakenForRefusal(
+  state: State,
+  { call, point }: Interruption,
+  waitMs: number,
+  found: Observation,
+  once: Observation,
+): Promise<boolean> {
+  const { comparison } = state;
+  const looksLike = (other: Observation): boolean =>
+    comparison.response(call, found) === comparison.response(call, other) &&
+    differenceOf(comparison.rows(found, lenient), comparison.rows(other, lenient)).length === 0;
+  const payments = found.outside.filter(({ request }) => movesMoney.test(request));
+  const isLastWord = payments.length === 1 && payments[0] === found.outside.at(-1);
+  if (!isLastWord || found.replies.length > 1 || looksLike(once)) return false;
+
+  const declined = await state.observe(async (trial) => {
+    trial.plan({ ...point, label: describePoint({ ...point, phase: 'before' }) }, () => {
+      trial.run.world.forcedFailure = '400';
+      return undefined;
+    });
+    await trial.call(call);
+    await trial.wait(waitMs);
+  });
+  // An application may also leave both cases open, for a person or a webhook to settle.
+  const saysFailed = /fail|declin|reject|refus|cancel/i.test(leavesOf([found.replies, found.added]).map(({ value }) => value).join());
+  return saysFailed && looksLike(declined);
 }
 
 /** Whether a call was refused for good, and nothing was done about the rows that it had written. */
