@@ -95,7 +95,9 @@ function playSeeds(): Measured {
 
     if (releasedPerS === undefined || engine !== 'SQLite') continue;
     const ratio = perS / releasedPerS;
-    targets.push(target('seeds/s on SQLite / that of d9fa2841 at least 1.7', ratio >= 1.7, ratio.toFixed(2)));
+    targets.push(
+      target('seeds/s on SQLite / that of d9fa2841 at least 1.7', ratio >= 1.7, ratio.toFixed(2)),
+    );
   }
   return { title: "Random seeds of the shop's scenario", lines, targets };
 }

@@ -27,13 +27,21 @@ function handlersOf(table: string): Record<string, Handler> {
   const take: Handler = async ({ id }, { database, fail }) => {
     const { stock } = Item.parse(await get({ id }, { database, fail }));
     if (stock === 0) throw fail('sold_out', null);
-    await database.updateTable(table).set({ stock: stock - 1 }).where('id', '=', id).execute();
+    await database
+      .updateTable(table)
+      .set({ stock: stock - 1 })
+      .where('id', '=', id)
+      .execute();
     await database.insertInto('loans').values({ item: id, at_ms: Date.now() }).execute();
   };
 
   return {
     [`${table}Add`]: (item, { database }) =>
-      database.insertInto(table).values({ ...item, id: crypto.randomUUID() }).returning('id').executeTakeFirst(),
+      database
+        .insertInto(table)
+        .values({ ...item, id: crypto.randomUUID() })
+        .returning('id')
+        .executeTakeFirst(),
     [`${table}Get`]: get,
     async [`${table}Rename`]({ id, name }, context) {
       await get({ id }, context);

@@ -13,8 +13,12 @@ it.each(gallery)(
   60_000,
 );
 
-it.each(gallery)('finds the bug of $name without its scenario', async ({ name, check, needsPostgres }) => {
-  const postgres = needsPostgres && postgresUrl;
-  const { exploration } = await exploreApp(name, { isFixed: false, postgres }).catch((error) => error);
-  expect(exploration.findings).toContainEqual(expect.objectContaining({ check, severity: 'failure' }));
-}, 120_000);
+it.each(gallery)(
+  'finds the bug of $name without its scenario',
+  async ({ name, check, needsPostgres }) => {
+    const postgres = needsPostgres && postgresUrl;
+    const { exploration } = await exploreApp(name, { isFixed: false, postgres }).catch((error) => error);
+    expect(exploration.findings).toContainEqual(expect.objectContaining({ check, severity: 'failure' }));
+  },
+  120_000,
+);

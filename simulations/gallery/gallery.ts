@@ -6,7 +6,11 @@ export const gallery = [
   { name: 'lost-update', check: 'race', failure: 'A deposit was lost.', needsPostgres: true },
   { name: 'write-skew', check: 'race', failure: 'No doctor is on call.', needsPostgres: true },
   { name: 'retry-without-key', check: 'duplicate-effect', failure: 'An order was charged twice.' },
-  { name: 'call-inside-transaction', check: 'duplicate-effect', failure: 'The mails differ from the members.' },
+  {
+    name: 'call-inside-transaction',
+    check: 'duplicate-effect',
+    failure: 'The mails differ from the members.',
+  },
   { name: 'publish-after-commit', check: 'crash', failure: 'An order is never shipped.' },
   { name: 'state-in-memory', check: 'instances', failure: 'A payment was paid out twice.' },
   { name: 'missing-compensation', check: 'outside', failure: 'A seat stays held.' },

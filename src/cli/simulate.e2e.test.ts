@@ -60,9 +60,16 @@ it('generates calls that the shop passes, with the settings of its scenario', as
 it('reports a finding as JSON and JUnit, with a command that replays it', async () => {
   const { folder, edit } = shop();
   edit('app/mail.ts', /const mails =/, "throw new Error('<broken>'); $&");
-  edit('app/scenario.ts', /settleMs:/, "faults: [], $&");
+  edit('app/scenario.ts', /settleMs:/, 'faults: [], $&');
   const replay = ['simulate', '--generated', '--seed', '1', '--replay', 'error:mail.inbox'];
-  const { code, out, err } = await folder.run(...replay, '--json', '--junit', 'out/junit.xml', '--budget', '600');
+  const { code, out, err } = await folder.run(
+    ...replay,
+    '--json',
+    '--junit',
+    'out/junit.xml',
+    '--budget',
+    '600',
+  );
 
   expect(JSON.parse(out)).toMatchObject({ passed: false, exploration: { findings: [{ check: 'error' }] } });
   expect(err).toContain(`Replay it with: npx holdfast ${replay.join(' ')}\n`);

@@ -135,7 +135,7 @@ class FallibleSession implements Session {
   async #commitReads(): Promise<undefined> {
     await this.#end('commit');
     // The locks are released now, so what was read can become outdated.
-    if (this.#lastRead !== undefined) await reach(this.#user, this.#lastRead);
+    if (this.#lastRead !== undefined) await reach(this.#user, { ...this.#lastRead, isRelease: true });
   }
 
   /** Resolves to the error of an injected fault. */

@@ -10,6 +10,8 @@ export interface FaultPoint {
   readonly detail?: string | undefined;
   /** The process holds a lock on the whole database, so no other write can run here. */
   readonly isExclusive?: boolean | undefined;
+  /** It is the end of a transaction that only read, and repeats that transaction's last read. */
+  readonly isRelease?: boolean | undefined;
   /** The application's file and line, such as `store.ts:38`. */
   readonly site?: string | undefined;
 }

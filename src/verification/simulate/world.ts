@@ -106,8 +106,10 @@ export class World {
     this.#visits.set(place, visit);
     const key = `${place} ${visit}`;
     const random = new Prng(crc32(`${this.universe.seed} ${key}`));
-    const points = (this.#visits.get(kind) ?? 0) + 1;
-    this.#visits.set(kind, points);
+    // Reads are counted apart, because an application that polls would leave no faults for its commits.
+    const group = point.startsWith('after reading') ? `${kind} read` : kind;
+    const points = (this.#visits.get(group) ?? 0) + 1;
+    this.#visits.set(group, points);
     // The rate falls as the run goes on, so that a long workload gets a few more faults, not hundreds.
     const isDrawn = random.chance(chance * Math.min(1, limits.pointsAtFullRate / points));
     if (!(this.#only?.has(key) ?? isDrawn)) return undefined;
@@ -134,7 +136,7 @@ export class World {
     }
     if (!this.fallible.has(process)) return undefined;
 
-    if (phase === 'after' && kind !== 'request') {
+    if (phase === 'after' && kind !== 'request' && !point.isRelease) {
       const text = `${kind === 'read' ? 'reads' : 'commits to'} ${tables.join(', ')}`;
       this.tell({ type: kind, from: process.name, text: site ? `${text} (${site})` : text, detail });
     }

@@ -2,6 +2,7 @@ import { type Call, type CallableOperation, outcomeOf } from '../calls/call.ts';
 import { addCounts, type OutcomeCounts } from '../outcomes.ts';
 import type { UnreachedOperation } from '../report/finding.ts';
 import { type Candidate, tablesAt } from './candidate.ts';
+import { limits } from './limits.ts';
 import type { PassedPoint } from './observation.ts';
 
 /** What an exploration has tried, and what it has learned about the operations. */
@@ -15,8 +16,8 @@ export class Coverage {
   readonly cachedReads = new Set<string>();
   /** The behaviours that differ between undisturbed runs, each with its operation. */
   readonly unrepeatable = new Map<string, string>();
-  /** How often each operation has left work unfinished, which is slow to find out. */
-  readonly stuckCounts = new Map<string, number>();
+  /** How often each operation has taken long for nothing: it left work unfinished, or only waited. */
+  readonly slowCounts = new Map<string, number>();
   /** Counts the new behaviours. */
   discoveries = 0;
   readonly #visits = new Map<string, number>();
@@ -48,7 +49,9 @@ export class Coverage {
   noteCall({ call, alone }: Candidate): void {
     const { name, isTimer } = call.operation;
     this.#tables.set(name, new Set([...this.tablesOf(name), ...tablesAt(alone.points)]));
-    if (alone.unfinished.length > 0) this.stuckCounts.set(name, (this.stuckCounts.get(name) ?? 0) + 1);
+    const onlyWaited = !isTimer && alone.points.length === 0 && alone.durationMs > limits.slowCallMs;
+    if (alone.unfinished.length > 0 || onlyWaited)
+      this.slowCounts.set(name, (this.slowCounts.get(name) ?? 0) + 1);
     for (const reply of isTimer ? [] : alone.replies) {
       addCounts(this.outcomes, { [name]: { [outcomeOf(reply)]: 1 } });
       this.#statuses.set(`${name} ${outcomeOf(reply)}`, reply.status);

@@ -35,6 +35,9 @@ const kindOf = {
   500: 'external',
 } as const;
 
+const isKeyField = (field: string): boolean => /(id|code|slug|key|sku|caller)$/i.test(field);
+const selfReport = /health|metrics|stats|uptime|version|ping/i;
+
 export interface ExaminerParts {
   readonly coverage: Coverage;
   readonly findings: Findings;
@@ -66,7 +69,8 @@ export class Examiner {
       return undefined;
     }
 
-    if (coverage.isNew(`alone ${first.behaviour}`)) await this.#study(first);
+    const isPlainRefusal = !first.isWriter && !first.alone.replies.every(isSuccess);
+    if (coverage.isNew(`alone ${first.behaviour}`) && !isPlainRefusal) await this.#study(first);
     await this.#run(respectsOwner(call), call);
     return candidateOf(call, await this.#stateFor(call).serial(call));
   }
@@ -119,7 +123,10 @@ export class Examiner {
       if (await this.#fresh.repeat([call])) coverage.usesMemory.add(name);
       else return void coverage.unrepeatable.set(behaviour, name);
     }
-    if (!isTimer) await this.#run(instancesAgree(call), call);
+    // Before any write, instances can differ only in what they say about themselves.
+    const isAboutInstance =
+      alone.points.length === 0 && (state.history.length === 0 || selfReport.test(name));
+    if (!isTimer && !isAboutInstance) await this.#run(instancesAgree(call), call);
   }
 
   async #stall({ call, alone }: Candidate): Promise<void> {
@@ -152,7 +159,8 @@ export class Examiner {
     const isAffected = writesAny(writer, coverage.tablesOf(name));
     if (isTimer || writer.call.operation.isTimer || !isAffected || !alone.replies.every(isSuccess)) return;
     if (this.#parts.findings.has('instances', name)) return;
-    if (!coverage.isDue(`instances ${writer.behaviour} ${behaviour} ${overlapOf(call, writer.call)}`, 1))
+    const shared = overlapOf(call, writer.call).split(/,| /).filter(isKeyField);
+    if (!coverage.isDue(`instances ${writer.behaviour} ${behaviour} ${shared} ${call === writer.call}`, 2))
       return;
 
     if (await this.#run(instancesAgree(call, writer.call), call, writer.call)) return;
@@ -198,10 +206,13 @@ export class Examiner {
       commutes,
     ].join();
     coverage.isNew(interaction);
-    if (!coverage.isDue(`${interaction} ${overlap} ${rowCount}`, isCostly ? 1 : 2)) return;
+    // Where the order makes no difference, it matters only whether the calls meet on a row.
+    const variant = commutes ? `${first === second} ${overlap.split(/,| /).filter(isKeyField)}` : overlap;
+    if (!coverage.isDue(`${interaction} ${variant} ${rowCount}`, isCostly ? 1 : 2)) return;
 
     // Two calls in one process may also share a variable.
-    const sharesInstance = isSameOperation && first !== second && coverage.isDue(`shared ${kind}`, 1);
+    const sharesInstance =
+      isSameOperation && first !== second && coverage.isDue(`shared ${interaction} ${variant}`, 1);
     coverage.notePair(held, other);
     for (const point of gapsOf(first.alone).toReversed()) {
       coverage.notePoint(held, point);
@@ -215,7 +226,9 @@ export class Examiner {
   /** Whether the last call of the history wrote a table that this one uses. */
   #wasJustAffected({ alone }: Candidate): boolean {
     const written = this.#restored.history.at(-1)?.written ?? {};
-    return alone.points.some(({ service, tables }) => tables.some((table) => `${service}.${table}` in written));
+    return alone.points.some(({ service, tables }) =>
+      tables.some((table) => `${service}.${table}` in written),
+    );
   }
 
   async #reorder(first: Call, second: Call, overlap: string): Promise<void> {

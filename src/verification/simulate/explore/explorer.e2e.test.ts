@@ -4,7 +4,15 @@ import { afterAll, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { defineApi, implement } from '../../../application/api/index.ts';
 import { simulate } from '../../../operations/scenario/index.ts';
-import { boards, bookings, parcels, prices, Tickets, tickets } from '../testing/fixtures/applications.ts';
+import {
+  boards,
+  bookings,
+  parcels,
+  prices,
+  seats,
+  Tickets,
+  tickets,
+} from '../testing/fixtures/applications.ts';
 
 vi.setConfig({ testTimeout: 180_000 });
 const reportFolder = mkdtempSync(`${tmpdir()}/holdfast-pages-`);
@@ -22,6 +30,7 @@ const closeOne = async ({ client }) => client(Tickets).close(await client(Ticket
 it.each([
   ['a quota behind a cookie', boards, ['ownership:boards.rename', 'race:boards.create-boards']],
   ['a delayed job that races with a call', bookings, ['race:the-next-timer-bookings']],
+  ['two winners of one row', seats, ['race:seats.claim-seat', 'responses:seats.claim']],
   ['a cache in each instance', prices, ['instances:prices.get']],
   ['a job that cannot run twice', parcels, ['background:job-pack-of-parcels']],
 ])('finds %s, and passes its correction', async (_, application, ids) => {
@@ -33,10 +42,14 @@ it.each([
 it('explains a crash with its line, its rows and the fewest calls, and replays it', async () => {
   const failure = await explore(tickets(false));
   const [finding] = failure.exploration.findings;
-  expect(finding.title).toMatch(/^`tickets.close` crashed after a commit to `tickets` \(applications.ts:\d+\)/);
+  expect(finding.title).toMatch(
+    /^`tickets.close` crashed after a commit to `tickets` \(applications.ts:\d+\)/,
+  );
   expect(finding.history).toEqual([expect.stringMatching(/^tickets.open\(\) → ok/)]);
   expect(failure.message).toMatch(/Allowed \(running it once\):.*! \+ tickets.audit/s);
-  expect(readFileSync(failure.page, 'utf8')).toMatch(/commits to tickets.*during #1 POST \/tickets\/\w{4}…\/close/);
+  expect(readFileSync(failure.page, 'utf8')).toMatch(
+    /commits to tickets.*during #1 POST \/tickets\/\w{4}…\/close/,
+  );
 
   const replayed = await explore(tickets(false), { replay: finding.id });
   expect(replayed.exploration.findings).toEqual([finding]);
@@ -70,7 +83,11 @@ it.each([
   [{ faults: ['pause'] }, []],
   [{ accept: { 'crash:tickets.close': 'The audit is best effort.' } }, ['accepted']],
 ])('passes with %j', async (options, severities) => {
-  const { seeds, exploration } = await explore(tickets(false), { workload: closeOne, seeds: 2, ...options });
+  const { seeds, exploration } = await explore(tickets(false), {
+    workload: closeOne,
+    seeds: 2,
+    ...options,
+  });
   expect(seeds).toBe(2);
   expect(exploration.findings.map(({ severity }) => severity)).toEqual(severities);
 });
@@ -92,13 +109,20 @@ it('crashes a scenario with an invariant at each point, but only when asked', as
 
 it('says what an operation that never succeeds needs, and takes it from the setup', async () => {
   const api = defineApi('vault', {
-    ping: { input: z.string().refine((text) => text === 'hello').meta({ examples: ['hello'] }) },
+    ping: {
+      input: z
+        .string()
+        .refine((text) => text === 'hello')
+        .meta({ examples: ['hello'] }),
+    },
     open: { input: z.object({ pin: z.string() }), errors: { wrong: z.null() } },
   });
   const open = ({ pin }, { fail }) => (pin === 'sesame' ? undefined : Promise.reject(fail('wrong', null)));
   const vault = implement(api, { handlers: { ping() {}, open } });
 
-  expect((await explore(vault)).warnings).toEqual([expect.stringMatching(/^vault.open never succeeded: wrong\. .*setup/)]);
+  expect((await explore(vault)).warnings).toEqual([
+    expect.stringMatching(/^vault.open never succeeded: wrong\. .*setup/),
+  ]);
   expect((await explore(vault, { setup: () => ({ pin: 'sesame' }) })).warnings).toEqual([]);
 });
 

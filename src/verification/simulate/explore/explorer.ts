@@ -4,7 +4,7 @@ import { describeCall } from '../report/describe.ts';
 import { type Evidence, type Explored, findingId } from '../report/finding.ts';
 import { endsSimulation, type Run } from '../run.ts';
 import type { FaultKind } from '../world.ts';
-import { type Candidate, movesClock, tablesAt, timerCall } from './candidate.ts';
+import { type Candidate, movesClock, timerCall } from './candidate.ts';
 import { unfinishedWork } from './checks/check.ts';
 import { Comparison } from './comparison.ts';
 import { Coverage } from './coverage.ts';
@@ -63,7 +63,7 @@ export class Explorer {
     const operations = this.#options.source.operations.filter(({ isPreparation }) => !isPreparation);
     const isComplete = !this.#isOver();
     const notes = [
-      ...[...this.#sessions.periodic].map(
+      ...[...this.#sessions.timing.periodic].map(
         (name) => `${name} changes without any call, so it was not compared.`,
       ),
       ...[...new Set(coverage.unrepeatable.values())].map(
@@ -101,14 +101,13 @@ export class Explorer {
     checkIgnored(this.#options.ignore, Object.keys(tables), [...run.externals.keys()]);
 
     const idle = await state.serial(limits.idleMs);
-    const writes = idle.points.filter(({ kind, visit }) => kind !== 'read' && visit > 1);
-    for (const name of tablesAt(writes)) sessions.periodic.add(name);
+    sessions.timing.noteIdle(idle.points);
     this.#comparison.prepare({
       idColumns: run.stores.flatMap(({ idColumns = [] }) => idColumns),
       instances: run.plan.programs
         .filter(({ instance, service }) => instance !== service)
-        .map(({ instance }) => instance),
-      ignored: [...sessions.periodic],
+        .flatMap(({ instance, port }) => [instance, `:${port}`]),
+      ignored: [...sessions.timing.periodic],
     });
 
     const rests = async (from: State) => unfinishedWork(await from.serial(limits.idleMs), [], 'the start');
@@ -131,8 +130,10 @@ export class Explorer {
 
       // With a failure to report and every operation seen, the user is better served by an early answer.
       const hasFailed = [...this.#findings.confirmed.values()].some(isFailure);
-      const hasLookedOn = this.#sessions.trials > limits.trialsPerOperationIfFailed * source.operations.length;
-      this.#isCutShort = until === undefined && hasFailed && hasLookedOn && (hasReachedAll || idleWalks > 0);
+      const hasLookedOn =
+        this.#sessions.trials > limits.trialsPerOperationIfFailed * source.operations.length;
+      this.#isCutShort =
+        until === undefined && hasFailed && hasLookedOn && (hasReachedAll || idleWalks > 0);
     }
   }
 
@@ -185,7 +186,7 @@ export class Explorer {
     for (const call of calls) {
       const { name, isPreparation } = call.operation;
       const isHopeless =
-        this.#fatal.has(name) || (coverage.stuckCounts.get(name) ?? 0) >= limits.stuckCallsMax;
+        this.#fatal.has(name) || (coverage.slowCounts.get(name) ?? 0) >= limits.slowCallsMax;
       if (isPreparation || isHopeless || this.#isOver()) continue;
 
       // Clocks cannot go back, so moving them costs a fresh start.

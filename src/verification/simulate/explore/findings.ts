@@ -59,7 +59,11 @@ export class Findings {
 }
 
 /** Learns more of what is arbitrary. Resolves to a state in which the violation remains, if there is one. */
-async function study({ check, allowed }: Violation, state: State, repeat: Check): Promise<State | undefined> {
+async function study(
+  { check, allowed }: Violation,
+  state: State,
+  repeat: Check,
+): Promise<State | undefined> {
   if (allowed.length === 0) return state;
 
   // Restoring tables does not reset memory, so trials may repeat only from a fresh start.

@@ -21,8 +21,9 @@ export const limits = {
   studyRuns: 8,
   /** How often one suspicion is followed up. */
   investigationsMax: 6,
-  /** An operation is no longer called when it has left work unfinished this often. */
-  stuckCallsMax: 3,
+  /** An operation is no longer called when it has left work unfinished, or only waited, this often. */
+  slowCallsMax: 3,
+  slowCallMs: 15_000,
   shrinkRunsMax: 30,
 
   /** A running system is replaced after this, because its rows expire and its finished timers add up. */

@@ -37,6 +37,7 @@ export interface Observation {
   readonly oldValues: ReadonlySet<string>;
   readonly unfinished: readonly string[];
   readonly timers: readonly string[];
+  readonly durationMs: number;
   readonly hasSkippedTime: boolean;
   readonly story: readonly StoryEvent[];
   /** The story has the ids of its own run, and the other fields those of the recorded calls. */
@@ -65,8 +66,12 @@ export function rowsOnlyIn(tables: Tables, others: Tables): Tables {
   return Object.fromEntries(entries.filter(([, rows]) => rows.length > 0));
 }
 
-export const oldValueKey = (column: string, value: unknown): string =>
-  typeof value === 'string' ? value : `${column}=${value}`;
+/** A number in `orders.user_id` is the same value as that number in `users.id`. */
+export function oldValueKey(column: string, value: unknown): string {
+  if (typeof value === 'string') return value;
+  const entity = /([a-z]+?)(?:s?\.id|_id|Id)$/.exec(column)?.[1];
+  return `${entity ? `${column.split('.', 1)} ${entity}` : column}=${value}`;
+}
 
 export const oldValuesOf = (tables: Tables): Set<string> =>
   new Set(leavesOf(tables).map((leaf) => oldValueKey(fieldsOf(leaf).join('.'), leaf.value)));

@@ -4,7 +4,8 @@ import type { Run } from '../run.ts';
 import type { Tables } from '../tables/store.ts';
 import { limits } from './limits.ts';
 import { effectsOf, type Observation, oldValuesOf, rowsOnlyIn } from './observation.ts';
-import { Trial, type TrialSettings } from './trial.ts';
+import type { Timing } from './timing.ts';
+import { Trial } from './trial.ts';
 
 export type TrialScript = (trial: Trial) => Promise<unknown>;
 
@@ -12,11 +13,6 @@ export type TrialScript = (trial: Trial) => Promise<unknown>;
 export interface InitialState {
   readonly given: unknown;
   readonly tables: Tables;
-}
-
-/** What is known of the application's timing. All sessions share it. */
-export interface Timing extends Pick<TrialSettings, 'isNoise'> {
-  quietMs: number;
 }
 
 /** One running system that has been through some steps. Its methods run in the client's process. */
@@ -101,6 +97,7 @@ export class Session {
       oldValues: this.#oldValues,
       story: [...run.world.story],
       timers,
+      durationMs: Date.now() - startMs,
       hasSkippedTime,
       aliases,
     };
@@ -122,12 +119,12 @@ export class Session {
     run.world.story.length = 0;
     for (const server of run.externals.values()) server.accepted.length = 0;
 
-    const quietMs = Math.max(timing.quietMs, isCareful ? limits.carefulQuietMs : 0);
+    const quietMs = timing.quietMs(isCareful);
     const trial = new Trial(run, { aliases, quietMs, isNoise: timing.isNoise });
     await script(trial);
     const replies = await Promise.all(trial.replies);
     run.world.onPoint = undefined;
-    timing.quietMs = Math.max(timing.quietMs, Math.min(2 * trial.deferredMs, limits.carefulQuietMs));
+    timing.noteDeferred(trial.deferredMs);
 
     const outside = [...run.externals].flatMap(([origin, { accepted }]) =>
       effectsOf(new URL(origin).host, accepted),

@@ -1,11 +1,10 @@
 import { crc32 } from 'node:zlib';
 import type { Call, Step } from '../calls/call.ts';
-import { isPlatformTable } from '../points.ts';
 import type { Run } from '../run.ts';
 import type { Tables } from '../tables/store.ts';
-import { limits } from './limits.ts';
 import type { Observation } from './observation.ts';
-import { type InitialState, Session, type Timing, type TrialScript } from './session.ts';
+import { type InitialState, Session, type TrialScript } from './session.ts';
+import { Timing } from './timing.ts';
 
 export interface TrialMode {
   /** Starts the system anew and replays the history, which resets memory and pending events too. */
@@ -20,16 +19,9 @@ export interface TrialMode {
 export class Sessions {
   trials = 0;
   starts = 0;
-  /** The tables and hosts that the application writes to without being called. */
-  readonly periodic = new Set<string>();
+  readonly timing = new Timing();
   readonly #start: (seed: number) => Promise<Run>;
   readonly #seed: number;
-  readonly #timing: Timing = {
-    quietMs: limits.quietMs,
-    isNoise: ({ tables }) =>
-      tables.some((table) => this.periodic.has(table)) &&
-      tables.every((table) => this.periodic.has(table) || isPlatformTable(table)),
-  };
   #initial: InitialState | undefined;
   #current: Session | undefined;
 
@@ -85,7 +77,7 @@ export class Sessions {
     await this.close();
     // With a seed of its own, a session never draws an id that the history has recorded for something else.
     const run = await this.#start(crc32(`${this.#seed} ${this.starts++}`));
-    const session = new Session(run, this.#timing);
+    const session = new Session(run, this.timing);
     this.#current = session;
     await run.inClient('The replay of earlier calls', async () => {
       this.#initial = await session.begin(this.#initial);

@@ -1,8 +1,16 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { type Call, isSuccess } from '../calls/call.ts';
+import { jsonOf } from '../calls/values.ts';
 import { type Candidate, gapsOf, movesClock, overlapOf } from './candidate.ts';
 import type { Coverage } from './coverage.ts';
 import { limits } from './limits.ts';
+
+/** An operation's first use in a walk is the one most likely to make others possible. */
+const firstUseBonus = 0.5;
+
+/** A refusal that writes, such as a failed sign-in, is counted apart from the operation's successes. */
+const useOf = ({ call, alone }: Candidate): string =>
+  `${call.operation.name}${alone.replies.every(isSuccess) ? '' : ' refused'}`;
 
 /** Chooses the generated calls that lead from one state to the next. */
 export class Walk {
@@ -40,8 +48,7 @@ export class Walk {
     const chosen = ranked.sort((a, b) => a.cost - b.cost)[0]?.candidate;
     if (chosen === undefined) return undefined;
 
-    const { name } = chosen.call.operation;
-    this.#uses.set(name, (this.#uses.get(name) ?? 0) + 1);
+    this.#uses.set(useOf(chosen), (this.#uses.get(useOf(chosen)) ?? 0) + 1);
     this.#last = chosen;
     const checksFirst = chosen.isWriter && gapsOf(chosen.alone).some(({ kind }) => kind === 'read');
     if (this.#mayBurst && checksFirst && this.#coverage.isNew(`burst ${chosen.behaviour}`))
@@ -67,14 +74,19 @@ export class Walk {
 
     const uses = this.#uses.get(name) ?? 0;
     if (reply.cookies !== undefined) return uses < 2;
+    if (method === 'GET' && !/id|code|key|token|sku|\[/i.test(jsonOf(reply.body))) return false;
     if (alone.points.length === 0) return uses < (method === 'GET' ? 1 : 2);
     return method !== 'GET' && reply.body !== undefined && uses < 2;
   }
 
-  /** Prefers operations that the walk has used least, and puts off those that destroy what others need. */
-  #costOf({ call, alone }: Candidate): number {
-    const { name, isTimer } = call.operation;
+  /** Prefers the operations that the walk has used least. Puts off those that build nothing, or destroy. */
+  #costOf(candidate: Candidate): number {
+    const { call, alone } = candidate;
+    const { method, isTimer } = call.operation;
+    const uses = this.#uses.get(useOf(candidate)) ?? 0;
     const onlyRemoves = Object.keys(alone.added).length === 0 && Object.keys(alone.removed).length > 0;
-    return (this.#uses.get(name) ?? 0) + (onlyRemoves || isTimer ? 1 : 0) + 2.5 * this.#random.fraction();
+    const isRefused = !alone.replies.every(isSuccess);
+    const penalty = onlyRemoves || isTimer || isRefused ? 1.5 : method === 'GET' ? 2 : 0;
+    return Math.min(uses, 1) * firstUseBonus + uses + penalty + 2.5 * this.#random.fraction();
   }
 }

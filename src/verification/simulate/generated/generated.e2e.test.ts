@@ -7,7 +7,7 @@ const reportFolder = mkdtempSync(`${tmpdir()}/holdfast-pages-`);
 afterAll(() => rmSync(reportFolder, { recursive: true }));
 const config = new URL('../testing/fixtures/blog.config.ts', import.meta.url);
 const run = (BUG, seeds) =>
-  simulate({ config, env: { BUG }, instances: 1, seeds, settleMs: 10_000, reportFolder });
+  simulate({ config, env: { BUG }, instances: 1, faults: [], seeds, settleMs: 10_000, reportFolder });
 
 it('accepts salts, timestamps and replaced rows, and generates text for a pattern', async () => {
   const { exploration, warnings } = await run('', 3);

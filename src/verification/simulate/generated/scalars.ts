@@ -67,6 +67,9 @@ function ordinaryText(kind: unknown, words: readonly string[], random: Prng): st
       return '192.0.2.1';
     case 'phone':
       return `+120255501${10 + random.below(90)}`;
+    case 'zone':
+    case 'timezone':
+      return 'UTC';
     case 'currency':
       return 'USD';
     default:

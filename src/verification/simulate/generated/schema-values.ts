@@ -1,5 +1,6 @@
 import { choicesOf, type JsonSchema } from '../../../application/api/schemas/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
+import { isRecord } from '../calls/values.ts';
 import { numberFor, pick, textFor } from './scalars.ts';
 
 const depthMax = 5;
@@ -51,6 +52,13 @@ export function valueFor(root: JsonSchema, options: ValueOptions): unknown {
     const fields = Object.entries(properties)
       .filter(([name]) => required.includes(name) || (depth < depthMax && random.chance(0.65)))
       .map(([name, field]) => [name, generate(field, [...path, name], depth + 1)]);
+
+    // A record has no properties of its own.
+    const { additionalProperties: values, propertyNames: names = {} } = schema;
+    if (schema.properties === undefined && isRecord(values) && depth < depthMax) {
+      const keys = required.length > 0 ? required : [generate(names as JsonSchema, path, depth + 1)];
+      fields.push(...keys.map((key) => [key, generate(values, path, depth + 1)]));
+    }
     return Object.fromEntries(fields);
   };
 

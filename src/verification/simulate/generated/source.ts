@@ -38,6 +38,11 @@ export class GeneratedCalls implements CallSource {
   async propose(situation: Situation): Promise<Call[]> {
     const { random, history } = situation;
     const facts = factsOf(situation);
+    // One call of each operation is enough until some caller gets in.
+    const mustSignIn =
+      callersOf(situation, this.#users).every(
+        ({ token, cookies, headers, user }) => !(token || cookies || headers || user),
+      ) && !this.operations.some(({ name, auth }) => auth === 'required' && situation.hasSucceeded(name));
     const calls: (Call | undefined)[] = [];
 
     for (const operation of this.operationsOf(situation.walk)) {
@@ -45,6 +50,8 @@ export class GeneratedCalls implements CallSource {
         this.generate(operation, situation, isAwkward, facts);
       const first = await generate();
       calls.push(first);
+      const awaitsSignIn = operation.auth === 'required' && mustSignIn;
+      if (awaitsSignIn) continue;
       if (operation.method !== 'GET') calls.push(await this.#vary(first, operation, situation, facts));
       if (!situation.hasSucceeded(operation.name)) calls.push(await generate());
       else if (first !== undefined) calls.push(...(await this.#probes(first, operation, situation)));
@@ -107,7 +114,12 @@ export class GeneratedCalls implements CallSource {
     const { random } = knowledge;
     const probes: Call[] = [];
     for (let index = 0; index < probesPerStep; index++) {
-      const input = mix(call.input, valueFor(operation.input, { random, isAwkward: true }), operation, random);
+      const input = mix(
+        call.input,
+        valueFor(operation.input, { random, isAwkward: true }),
+        operation,
+        random,
+      );
       if ((await operation.accepts?.(input)) !== false) probes.push({ ...call, input, isProbe: true });
     }
     return probes;
@@ -171,7 +183,12 @@ function confirmPassword(input: unknown): void {
 }
 
 /** Takes one field from `theirs`, if possible one that is not in the path. */
-function mix(own: unknown, theirs: unknown, operation: DescribedOperation, random: Situation['random']): unknown {
+function mix(
+  own: unknown,
+  theirs: unknown,
+  operation: DescribedOperation,
+  random: Situation['random'],
+): unknown {
   if (!isRecord(own) || !isRecord(theirs)) return theirs;
   const differing = Object.keys(theirs).filter((key) => jsonOf(own[key]) !== jsonOf(theirs[key]));
   const free = differing.filter((key) => !operation.path.includes(`:${key}`));

@@ -16,7 +16,8 @@ const failures = {
   outside: 'Undo the earlier writes when the outside API fails, for example with a compensation.',
   'duplicate-effect':
     'Send the same Idempotency-Key with every attempt, and send it outside any transaction.',
-  'unknown-outcome': 'Treat a lost response as unknown: send it again with the same key, or ask for its state.',
+  'unknown-outcome':
+    'Treat a lost response as unknown: send it again with the same key, or ask for its state.',
   repeat: 'Give it an idempotencyKey, or declare `idempotent: false`.',
   clock: 'Order writes by a version or a counter in the database, not by the clocks of instances.',
   error: 'Handle this case, and refuse it with a declared failure or a status below 500.',

@@ -1,4 +1,4 @@
-import { sql } from 'kysely';
+import { CompiledQuery, sql } from 'kysely';
 import type { AnyTables, Database } from '../../../storage/database/index.ts';
 import { isPlatformTable } from '../points.ts';
 import { type Dialect, dialects, type TableColumn, type TableLayout } from './dialects.ts';
@@ -82,10 +82,11 @@ export class SqlStore implements TableStore {
   /** Evaluates queries that each give one text, in a single statement. */
   async #select(queries: readonly string[]): Promise<string[]> {
     if (queries.length === 0) return [];
-    // The prefix keeps the driver from converting text that looks like JSON.
-    const columns = queries.map((query, index) => `'=' || coalesce((${query}), '') AS text_${index}`);
-    const [row = {}] = await queryRows<Record<string, string>>(this.#database, `SELECT ${columns.join()}`);
-    return Object.values(row).map((text) => text.slice(1));
+    const columns = queries.map((query) => `coalesce((${query}), '')`);
+    // Raw rows skip the conversions and the checks that an application's statements get.
+    const statement = { ...CompiledQuery.raw(`SELECT ${columns.join()}`), rawRows: 'arrays' };
+    const { rows } = await this.#database.withoutPlugins().executeQuery<string[]>(statement);
+    return rows[0] ?? [];
   }
 
   #execute(statements: readonly string[]): Promise<void> {

@@ -149,7 +149,9 @@ async function interrupt(
     (each) => differingTables(comparison, found, [each], lenient, 'rows').length === 0,
   );
   if (isOutside && matches.length === 0)
-    return fault === '500' && isAbandoned(comparison, found) ? { ...violation, check: 'outside' } : undefined;
+    return fault === '500' && isAbandoned(comparison, found)
+      ? { ...violation, check: 'outside' }
+      : undefined;
   // A caller that was told of a failure, or that the work is pending, expects no complete effect.
   if (!isRetried && comparison.response(call, found) !== comparison.response(call, once)) return undefined;
 
@@ -186,7 +188,11 @@ async function isTakenForRefusal(
     await trial.wait(waitMs);
   });
   // An application may also leave both cases open, for a person or a webhook to settle.
-  const saysFailed = /fail|declin|reject|refus|cancel/i.test(leavesOf([found.replies, found.added]).map(({ value }) => value).join());
+  const saysFailed = /fail|declin|reject|refus|cancel/i.test(
+    leavesOf([found.replies, found.added])
+      .map(({ value }) => value)
+      .join(),
+  );
   return saysFailed && looksLike(declined);
 }
 

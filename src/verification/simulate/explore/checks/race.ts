@@ -121,7 +121,7 @@ async function judge(
   const part = stallMs > 0 ? 'rows' : 'changes';
   const hasLoser = heldGaveWay || otherGaveWay;
   const tables = differingTables(comparison, found, allowed, { ignoresCounters: hasLoser }, part);
-  if (tables.length > 0) {
+  if (tables.length > 0 || haveBothWon(comparison, serial, found)) {
     if (hasAdapted(comparison, race, serial, found)) return undefined;
     if (hasLoser && hasCompensated(found, allowed)) return { ...violation, check: 'residue' };
     return { ...violation, check: 'race', subject: `${held.operation.name} ${race.point.tables.join()}` };
@@ -131,13 +131,36 @@ async function judge(
     const text = `${nameOf(failed)} responded with 500 when ${title}`;
     return { ...violation, check: 'error', subject: failed.operation.name, title: text };
   }
+  if (respondSerially(comparison, race, serial, found)) return undefined;
+  return { ...violation, check: 'responses', title: `${title}, and the responses fit no serial order` };
+}
+
+function respondSerially(
+  comparison: Comparison,
+  { held, other }: Race,
+  serial: SerialResults,
+  found: Observation,
+): boolean {
+  if (!found.replies.every(isSuccess) || serial.heldAlone.points.some(isHandoff)) return true;
+
   const respondsAs = (order: Observation, heldIndex: number): boolean =>
     comparison.response(held, found, 0) === comparison.response(held, order, heldIndex) &&
     comparison.response(other, found, 1) === comparison.response(other, order, 1 - heldIndex);
-  const isSerial = respondsAs(serial.heldFirst, 0) || respondsAs(serial.otherFirst, 1);
-  if (isSerial || !found.replies.every(isSuccess) || serial.heldAlone.points.some(isHandoff))
-    return undefined;
-  return { ...violation, check: 'responses', title: `${title}, and the responses fit no serial order` };
+  return respondsAs(serial.heldFirst, 0) || respondsAs(serial.otherFirst, 1);
+}
+
+/** Whether two calls that exclude each other were both accepted, and one has overwritten the other. */
+function haveBothWon(comparison: Comparison, serial: SerialResults, found: Observation): boolean {
+  const { heldAlone, otherAlone, heldFirst, otherFirst } = serial;
+  const allSucceed = ({ replies }: Observation): boolean => replies.every(isSuccess);
+  const commitsOf = ({ points }: Observation): number =>
+    points.filter((point) => point.kind === 'commit' && point.phase === 'after' && !isBookkeeping(point))
+      .length;
+
+  const areExclusive =
+    allSucceed(heldAlone) && allSucceed(otherAlone) && ![heldFirst, otherFirst].some(allSucceed);
+  const haveBothWritten = commitsOf(found) >= commitsOf(heldAlone) + commitsOf(otherAlone);
+  return areExclusive && allSucceed(found) && haveBothWritten && !comparison.isSame(heldAlone, otherAlone);
 }
 
 /** Whether a call told its caller that it did not do its usual work. */

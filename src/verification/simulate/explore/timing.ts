@@ -1,0 +1,49 @@
+import { type FaultPoint, isPlatformTable } from '../points.ts';
+import { limits } from './limits.ts';
+import type { PassedPoint } from './observation.ts';
+
+/** A read's statement, without its values and its result. */
+const statementOf = ({ tables, detail = '' }: FaultPoint): string =>
+  `${tables} ${detail.replace(/ -- .*|\n\d+ rows?$/s, '').replace(/\d+/g, '')}`;
+
+/** What the application does on timers of its own. */
+export class Timing {
+  /** The tables and hosts that it writes to without being called. */
+  readonly periodic = new Set<string>();
+  readonly #polls = new Set<string>();
+  #quietMs: number = limits.quietMs;
+  #carefulQuietMs: number = limits.carefulQuietMs;
+
+  /** How long nothing must have been written for a trial to end. */
+  quietMs(isCareful: boolean): number {
+    return isCareful ? this.#carefulQuietMs : this.#quietMs;
+  }
+
+  /** Learns from the points that the system passed while it was not called. */
+  noteIdle(points: readonly PassedPoint[]): void {
+    for (const { kind, visit, tables } of points) {
+      if (kind === 'read' || visit === 1) continue;
+      for (const table of tables) if (!isPlatformTable(table)) this.periodic.add(table);
+    }
+
+    const reads = points.filter(({ kind }) => kind === 'read');
+    for (const [statement, { length }] of Map.groupBy(reads, statementOf)) {
+      this.#polls.add(statement);
+      // A poller, such as the relay of an outbox, may act on what a call wrote. Two instances run it.
+      const periodMs = Math.min(limits.idleMs, (2 * limits.idleMs) / length);
+      this.#carefulQuietMs = Math.max(this.#carefulQuietMs, periodMs);
+    }
+  }
+
+  /** Learns that the system went on writing after it had seemed idle for this long. */
+  noteDeferred(delayMs: number): void {
+    this.#quietMs = Math.max(this.#quietMs, Math.min(2 * delayMs, this.#carefulQuietMs));
+  }
+
+  /** Whether a point belongs to periodic work, not to the calls. */
+  readonly isNoise = (point: FaultPoint): boolean => {
+    if (point.kind === 'read' && this.#polls.size > 0 && this.#polls.has(statementOf(point))) return true;
+    const own = point.tables.filter((table) => !isPlatformTable(table));
+    return own.length > 0 && own.every((table) => this.periodic.has(table));
+  };
+}
