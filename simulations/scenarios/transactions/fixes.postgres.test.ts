@@ -116,6 +116,8 @@ const fixes = [
           },
         }),
       ),
+      // An instance that lost the step runs its transaction once more, so a third one takes over next.
+      instances: 3,
       faults: [],
       settleMs: 10_000,
       invariant: async (simulated) => assert.equal(await count(simulated), 1, 'The step never commits.'),
