@@ -66,12 +66,13 @@ async function exploreWideService(): Promise<Measured> {
   const half = Math.ceil(heapsMib.length / 2);
   const growth = Math.max(...heapsMib.slice(-half)) / Math.max(...heapsMib.slice(0, half));
   const { reached = [], pairs, points, trials } = exploration ?? {};
+  const figures = [reached.length, pairs, points, trials, elapsedS.toFixed(0), Math.max(...heapsMib)];
   return {
     title: 'A service of 20 operations',
     lines: [
       '| operations reached | pairs | points | trials | seconds | largest live heap, MiB |',
       '|---:|---:|---:|---:|---:|---:|',
-      `| ${[reached.length, pairs, points, trials, elapsedS.toFixed(0), Math.max(...heapsMib)].join(' | ')} |`,
+      `| ${figures.join(' | ')} |`,
     ],
     targets: [
       target('20 operations within 120 s', elapsedS <= 120 && reached.length === 20, elapsedS.toFixed(0)),
@@ -103,10 +104,11 @@ function playSeeds(): Measured {
 }
 
 const method = [
-  '`npm run bench -- simulate`. One process explores each application with generated calls. The time of a bug',
-  'includes confirming and shortening it, and exploring on; a bug that is missed counts as infinite.',
+  '`npm run bench -- simulate`. One process explores each application with generated calls.',
+  'The time of a bug includes confirming and shortening it, and exploring on. A miss counts as infinite.',
   `The live heap is read after a collection every ${heapSampleMs / 1_000} s.`,
-  `A new process plays ${seeds} seeds of the \`init\` shop, after ${seeds / 6} to warm up, with all kinds of faults:`,
-  'the gateway, the registry and two instances of each of three services. PostgreSQL runs on the same machine.',
+  `A new process plays ${seeds} seeds of the \`init\` shop, after ${seeds / 6} to warm up,`,
+  'with all kinds of faults, the gateway, the registry and two instances of each of three services.',
+  'PostgreSQL runs on the same machine.',
   '`HOLDFAST_BENCH_RELEASED` names an installed checkout of d9fa2841, which is measured in turn.',
 ];

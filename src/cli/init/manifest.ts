@@ -40,9 +40,7 @@ export function manifestFor(folderName: string, files: Files, source: string): M
     type: 'module',
     scripts: {
       start: 'holdfast up --watch',
-      test: files.has('app/scenario.ts')
-        ? shopTests.join(' && ')
-        : 'holdfast node --test',
+      test: files.has('app/scenario.ts') ? shopTests.join(' && ') : 'holdfast node --test',
       check: page === undefined ? 'tsc' : `tsc && tsc -p ${page}`,
       ...(page !== undefined && { build: buildCommand(page) }),
     },

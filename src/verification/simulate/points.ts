@@ -59,4 +59,7 @@ export const isBookkeeping = ({ tables }: FaultPoint): boolean => tables.every(i
 
 /** Whether a commit hands work to a job, a consumer or a saga, or is made by one. */
 export const isHandoff = ({ kind, tables }: FaultPoint): boolean =>
-  kind === 'commit' && tables.some((table) => isPlatformTable(table) && table !== 'holdfast_idempotency');
+  kind === 'commit' &&
+  tables.some(
+    (table) => table === 'redis.bull' || (isPlatformTable(table) && table !== 'holdfast_idempotency'),
+  );

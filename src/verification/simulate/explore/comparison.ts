@@ -20,6 +20,7 @@ export const lineOf = ({ sign, table, cells }: Change): string => `${sign} ${tab
 const hourMs = 3_600_000;
 const runStartMs = Date.UTC(2030, 0, 1);
 const counter = /attempt|tries|retry|version|revision|fenc|epoch|generation|deliveries|error/i;
+const attemptsTable = /attempts$|rate_?limit|throttl/i;
 const anyValue = '*';
 
 /** Compares trials, apart from the values that differ between two undisturbed runs: ids, times and chance. */
@@ -45,6 +46,7 @@ export class Comparison {
     const changes = (sign: Change['sign'], tables: Tables): Change[] =>
       Object.entries(tables)
         .filter(([table]) => !this.#isIgnored(table, table.replace(/^[^.]*\./, '')))
+        .filter(([table]) => !(leniency.ignoresCounters && attemptsTable.test(table)))
         .flatMap(([table, rows]) =>
           rows.map((row) => ({ sign, table, cells: this.#cells(table, row, observation, leniency) })),
         );

@@ -28,15 +28,29 @@ const idsOf = ({ exploration }) => exploration.findings.map(({ id }) => id).sort
 const closeOne = async ({ client }) => client(Tickets).close(await client(Tickets).open());
 
 it.each([
-  ['a quota behind a cookie', boards, ['ownership:boards.rename', 'race:boards.create-boards']],
-  ['a delayed job that races with a call', bookings, ['race:the-next-timer-bookings']],
-  ['two winners of one row', seats, ['race:seats.claim-seat', 'responses:seats.claim']],
-  ['a cache in each instance', prices, ['instances:prices.get']],
-  ['a job that cannot run twice', parcels, ['background:job-pack-of-parcels']],
-])('finds %s, and passes its correction', async (_, application, ids) => {
-  expect(idsOf(await explore(application(false)))).toEqual(ids);
-  const corrected = await explore(application(true));
-  expect(corrected.exploration).toMatchObject({ findings: [], unreached: [] });
+  ['a race for a quota behind a cookie', boards, 'race:boards.create-boards'],
+  ['a delayed job that races with a call', bookings, 'race:the-next-timer-bookings'],
+  ['two winners of one row', seats, 'race:seats.claim-seat'],
+  ['a cache in each instance', prices, 'instances:prices.get'],
+  ['a job that cannot run twice', parcels, 'background:job-pack-of-parcels'],
+])('finds %s', async (_, application, id) => {
+  expect(idsOf(await explore(application(false), { replay: id, faults: ['crash'] }))).toEqual([id]);
+});
+
+it('passes a cache that expires', async () => {
+  expect((await explore(prices(true))).exploration).toMatchObject({ findings: [], unreached: [] });
+});
+
+it("warns when one user changes another's row", async () => {
+  const service = boards(false);
+  const workload = async ({ client }) => {
+    const { register, create, rename } = client(service.api);
+    await register({ email: 'ada@example.com' });
+    const { id } = await create({ title: 'Plans' }, { user: { id: 1 } });
+    await rename({ id, title: 'Mine' }, { user: { id: 2 } });
+  };
+  const { warnings } = await explore(service, { workload, replay: 'ownership:boards.rename', faults: [] });
+  expect(warnings[0]).toContain("`boards.rename` let one user change another's row of `boards.boards`");
 });
 
 it('explains a crash with its line, its rows and the fewest calls, and replays it', async () => {

@@ -235,9 +235,10 @@ function checkIgnored(
     ...tables.flatMap((table) => [table, table.replace(/^[^.]*\./, '')]),
     ...origins.flatMap((origin) => [origin, new URL(origin).host]),
   ];
-  const unknown = ignored.find(
-    (entry) => !names.includes(entry) && !names.includes(entry.replace(/\.[^.]*$/, '')),
-  );
+  // A table of Redis appears only with its first key.
+  const unknown = ignored
+    .filter((entry) => !entry.startsWith('redis.'))
+    .find((entry) => !names.includes(entry) && !names.includes(entry.replace(/\.[^.]*$/, '')));
   if (unknown === undefined) return;
   const text =
     `ignore names ${unknown}, which is no table or outside host. ` +

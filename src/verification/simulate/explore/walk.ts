@@ -7,6 +7,7 @@ import { limits } from './limits.ts';
 
 /** An operation's first use in a walk is the one most likely to make others possible. */
 const firstUseBonus = 0.5;
+const entersAccount = /sign.?(up|in)|log.?in|register|^POST \S*\/(users|sessions)$/i;
 
 /** A refusal that writes, such as a failed sign-in, is counted apart from the operation's successes. */
 const useOf = ({ call, alone }: Candidate): string =>
@@ -86,6 +87,9 @@ export class Walk {
     const uses = this.#uses.get(useOf(candidate)) ?? 0;
     const onlyRemoves = Object.keys(alone.added).length === 0 && Object.keys(alone.removed).length > 0;
     const isRefused = !alone.replies.every(isSuccess);
+    if (uses === 0 && !isRefused && entersAccount.test(call.operation.name))
+      return -this.#random.fraction();
+
     const penalty = onlyRemoves || isTimer || isRefused ? 1.5 : method === 'GET' ? 2 : 0;
     return Math.min(uses, 1) * firstUseBonus + uses + penalty + 2.5 * this.#random.fraction();
   }

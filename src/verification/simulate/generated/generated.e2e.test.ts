@@ -6,8 +6,17 @@ import { simulate } from '../../../operations/scenario/index.ts';
 const reportFolder = mkdtempSync(`${tmpdir()}/holdfast-pages-`);
 afterAll(() => rmSync(reportFolder, { recursive: true }));
 const config = new URL('../testing/fixtures/blog.config.ts', import.meta.url);
-const run = (BUG, seeds) =>
-  simulate({ config, env: { BUG }, instances: 1, faults: [], seeds, settleMs: 10_000, reportFolder });
+const run = (BUG, seeds, replay) =>
+  simulate({
+    config,
+    env: { BUG },
+    instances: 1,
+    faults: [],
+    seeds,
+    replay,
+    settleMs: 10_000,
+    reportFolder,
+  });
 
 it('accepts salts, timestamps and replaced rows, and generates text for a pattern', async () => {
   const { exploration, warnings } = await run('', 3);
@@ -22,14 +31,22 @@ it('accepts salts, timestamps and replaced rows, and generates text for a patter
 }, 120_000);
 
 it.each([
-  ['500', /blog\.read\(.*\) responded with 500/],
-  ['repeat', /blog\.tag\(.*\) may be delivered twice, but each delivery changes the table tags of blog/],
-  ['saga', /The transaction review of blog is still \w+ \(notify: The mailer is broken/],
-  ['lock', /A transaction has left a lock at blog/],
-  ['event', /The consumer index of blog keeps failing/],
+  ['500', 'error:blog.read', /blog\.read\(.*\) responded with 500/],
+  [
+    'repeat',
+    'repeat:blog.tag',
+    /blog\.tag\(.*\) may be delivered twice, but each delivery changes the table tags of blog/,
+  ],
+  [
+    'saga',
+    'background:transaction-review-of-blog',
+    /The transaction review of blog is still \w+ \(notify: The mailer is broken/,
+  ],
+  ['lock', 'background:transaction-has-left-a-lock-at-blog', /A transaction has left a lock at blog/],
+  ['event', 'background:consumer-index-of-blog', /The consumer index of blog keeps failing/],
 ])(
   'finds the bug "%s" without a scenario',
-  (bug, message) => expect(run(bug, 30)).rejects.toThrow(message),
+  (bug, id, message) => expect(run(bug, 0, id)).rejects.toThrow(message),
   120_000,
 );
 

@@ -123,6 +123,7 @@ async function judge(
   const tables = differingTables(comparison, found, allowed, { ignoresCounters: hasLoser }, part);
   if (tables.length > 0 || haveBothWon(comparison, serial, found)) {
     if (hasAdapted(comparison, race, serial, found)) return undefined;
+    if (wasSignedOutMeanwhile(race, serial)) return undefined;
     if (hasLoser && hasCompensated(found, allowed)) return { ...violation, check: 'residue' };
     return { ...violation, check: 'race', subject: `${held.operation.name} ${race.point.tables.join()}` };
   }
@@ -161,6 +162,12 @@ function haveBothWon(comparison: Comparison, serial: SerialResults, found: Obser
     allSucceed(heldAlone) && allSucceed(otherAlone) && ![heldFirst, otherFirst].some(allSucceed);
   const haveBothWritten = commitsOf(found) >= commitsOf(heldAlone) + commitsOf(otherAlone);
   return areExclusive && allSucceed(found) && haveBothWritten && !comparison.isSame(heldAlone, otherAlone);
+}
+
+/** Credentials are checked when a request arrives, so it may finish although they are revoked meanwhile. */
+function wasSignedOutMeanwhile({ held, other }: Race, { otherFirst }: SerialResults): boolean {
+  const isAnotherOperation = held.operation.name !== other.operation.name;
+  return isAnotherOperation && held.caller !== undefined && otherFirst.replies[1]?.status === 401;
 }
 
 /** Whether a call told its caller that it did not do its usual work. */
