@@ -289,6 +289,14 @@ it('the type of a computed value depends only on its own expression', async () =
     'SELECT sum(p) FROM (SELECT price FROM lines) t (p)': ['1.50'],
     'SELECT sum(p) FROM unnest(ARRAY[1.50]::numeric[]) p': ['1.50'],
     'SELECT * FROM (SELECT sum(units) a, sum(units * price) b FROM lines) t': [5, '3.25'],
+    'SELECT sum(units) FROM (SELECT units::numeric FROM lines) t': ['5'],
+    'SELECT sum(units) FROM (SELECT CAST(l.units AS numeric(9, 2)) FROM lines l) t': ['5.00'],
+    'SELECT sum(units) FROM (SELECT lines.units::numeric(9, 1) FROM lines) t': ['5.0'],
+    'SELECT sum(n) FROM generate_series(1::numeric, 2) n': ['3'],
+    'SELECT sum(units) a, sum(price) b FROM lines, unnest(ARRAY[1]) n': [5, '1.50'],
+    'SELECT sum(units) a, sum(p) b FROM lines, (VALUES (1::numeric)) t (p)': [5, '2'],
+    'WITH t (p) AS (SELECT max(price) FROM lines) SELECT sum(units) a, sum(p) b FROM lines, t': [5, '2.50'],
+    'SELECT sum(units) a, sum(price) b FROM lines WHERE 1 IN ((SELECT 1) UNION (SELECT 2))': [5, '1.50'],
     'SELECT sum(units) a FROM lines UNION ALL SELECT sum(price) FROM lines': ['5'],
   };
 

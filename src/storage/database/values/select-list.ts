@@ -14,13 +14,12 @@ const setOperators = wordSet('union intersect except');
 const rowClauses = wordSet('where having group order limit offset window');
 const withoutValueArguments = wordSet('filter over count exists on');
 
-/** `t (a) AS (...)`, `AS t (a)`, `(...) t (a)` and `unnest(...) a`. */
-const columnLists = [
-  /\) as (not )?(materialized )?\(/,
-  /\bas \w+ \( [a-z_]/,
-  /\) (?!(from|using|values|select|join|and|or)\b)\w+ \( [a-z_]/,
-  /\bunnest \(/,
-];
+const tableStarts = wordSet('from join lateral ,');
+const commonTableModifiers = wordSet('not materialized');
+const keywordsBeforeGroups = wordSet('from using values select join and or in else then');
+
+/** A branch of a UNION whose columns are not listed beside those of the others. */
+const untracedBranch = /(select|,|\.) \*|\b(union|intersect|except)( all)? (\(|values)/;
 
 /**
  * Traces the result columns of a statement to the expressions that they are computed from. Conditions,
@@ -30,31 +29,30 @@ export class SelectList {
   /** The outline without the clauses that only choose or order rows. */
   readonly outline: string;
   readonly #items: Item[] = [];
-  /** Some columns are named or combined by position, as in `t (a, b)`, which is not traced. */
-  readonly #isPositional: boolean;
+  /** The columns that are named by position, as in `t (a, b)`, which is not traced. */
+  readonly #positionalNames = new Set<string>();
+  readonly #hasUntracedUnion: boolean;
 
   constructor(outline: string) {
     const tokens = withoutConditions(parse(outline));
     this.outline = textOf(tokens);
     this.#collect(tokens);
 
-    const hasUnion = /\b(union|intersect|except)\b/.test(outline);
-    const hasUntracedBranch = /(select |, |\.)\*|\b(union|intersect|except)( all)? ?(\(|values)/.test(
-      outline,
-    );
-    this.#isPositional =
-      columnLists.some((list) => list.test(this.outline)) || (hasUnion && hasUntracedBranch);
+    const hasUnion = /\b(union|intersect|except)\b/.test(this.outline);
+    this.#hasUntracedUnion = hasUnion && untracedBranch.test(this.outline);
   }
 
   /** Returns the expressions behind a result column, through subqueries. If unsure, it returns everything. */
   sourceOf(column: string): string {
     const name = column === '?column?' ? '' : column.toLowerCase().replaceAll(/\W/g, '_');
     const sources = new Set(this.#named(name));
-    if (sources.size === 0 || this.#isPositional) return `${this.outline} ${name}`;
+    const everything = `${this.outline} ${name}`;
+    if (sources.size === 0 || this.#hasUntracedUnion || this.#positionalNames.has(name)) return everything;
 
     // The loop also visits the items that it adds.
     for (const { expression } of sources) {
       for (const [word] of textOf(expression).matchAll(/\w+\b(?! \()/g)) {
+        if (this.#positionalNames.has(word)) return everything;
         for (const item of this.#named(word)) sources.add(item);
       }
     }
@@ -79,6 +77,9 @@ export class SelectList {
   }
 
   #collect(tokens: readonly Token[]): void {
+    this.#items.push(...tableFunctionsOf(tokens));
+    for (const name of positionalNamesOf(tokens)) this.#positionalNames.add(name);
+
     let previous: readonly Item[] = [];
     for (const [index, token] of tokens.entries()) {
       if (Array.isArray(token)) this.#collect(token);
@@ -150,6 +151,48 @@ function expressionsOf(tokens: readonly Token[]): Token[][] {
 const isName = (token: Token | undefined): token is string =>
   typeof token === 'string' && /^[a-z_]/.test(token);
 
+/** Returns the names in the column lists of `t (a) AS (...)`, `AS t (a)` and `(...) t (a)`. */
+function positionalNamesOf(tokens: readonly Token[]): string[] {
+  return tokens.flatMap((token, index) => {
+    const table = tokens[index - 1];
+    if (!Array.isArray(token) || token.some((each) => listStarts.has(each))) return [];
+    if (!isName(table) || keywordsBeforeGroups.has(table)) return [];
+
+    const before = tokens[index - 2];
+    const body = tokens[index + 2];
+    const isOfAlias = before === 'as' || Array.isArray(before);
+    const isOfCommonTable =
+      tokens[index + 1] === 'as' && (Array.isArray(body) || commonTableModifiers.has(body));
+    return isOfAlias || isOfCommonTable ? token.filter(isName) : [];
+  });
+}
+
+/** A function in FROM, such as `unnest(prices) p`, yields a column with its own name or its alias. */
+function tableFunctionsOf(tokens: readonly Token[]): Item[] {
+  const items: Item[] = [];
+  let isInFrom = false;
+
+  for (const [index, token] of tokens.entries()) {
+    if (token === 'from') isInFrom = true;
+    if (listStarts.has(token)) isInFrom = false;
+
+    const [parameters, next, afterNext] = tokens.slice(index + 1, index + 4);
+    const isTable = isInFrom && tableStarts.has(tokens[index - 1]) && token !== 'lateral';
+    if (!isTable || !isName(token) || !Array.isArray(parameters)) continue;
+
+    const names = [token, next === 'as' ? afterNext : next].filter(isName);
+    items.push(...names.map((name) => ({ name, expression: [token, parameters] })));
+  }
+  return items;
+}
+
+/** Returns `x` for `x::type` and for `CAST(x AS type)`. */
+function operandOfCast(tokens: readonly Token[]): readonly Token[] | undefined {
+  const [first, second] = tokens;
+  if (first === 'cast' && Array.isArray(second)) return second.slice(0, second.indexOf('as'));
+  return tokens.includes(':') ? tokens.slice(0, tokens.indexOf(':')) : undefined;
+}
+
 /** Names an expression as PostgreSQL does: by its alias, its column or its function. */
 function itemOf(tokens: readonly Token[]): Item {
   const [first, second] = tokens;
@@ -159,6 +202,9 @@ function itemOf(tokens: readonly Token[]): Item {
   if (beforeLast === 'as') return { name: String(last), expression: tokens.slice(0, -2) };
   if (isName(last) && Array.isArray(beforeLast)) return { name: last, expression: tokens.slice(0, -1) };
   if (isName(last) && beforeLast !== ':') return { name: last.replace(/.*\./, ''), expression: tokens };
+
+  const inner = tokens.length === 1 && Array.isArray(first) ? first : operandOfCast(tokens);
+  if (inner !== undefined) return { name: itemOf(inner).name, expression: tokens };
 
   const isCall = isName(first) && Array.isArray(second);
   return { name: isCall ? first : '', expression: tokens };
