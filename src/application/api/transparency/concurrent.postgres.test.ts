@@ -2,16 +2,16 @@ import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sql } from '../../../storage/database/index.ts';
 import { askPostgres } from '../../../storage/database/testing/postgres/index.ts';
-import { startWays, ways } from './testing/ways.ts';
+import { Noted, startWays, ways } from './testing/ways.ts';
 
 let service: Awaited<ReturnType<typeof startWays>>;
 let other: pg.Client;
-let handler: (send) => Promise<unknown>;
+let handler: (send, tx) => Promise<unknown>;
 let lastId = 0;
 
 beforeAll(async () => {
   service = await startWays(['CREATE TABLE rows (n INTEGER)'], (_, tx) =>
-    handler(async (text) => (await sql.raw(text).execute(tx)).rows),
+    handler(async (text) => (await sql.raw(text).execute(tx)).rows, tx),
   );
   other = new pg.Client(service.url);
   await other.connect();
@@ -23,10 +23,14 @@ afterAll(async () => {
 });
 
 describe.each(ways)('%s', (way) => {
-  it('sees what was committed while it waited for LOCK TABLE', async () => {
+  // A savepoint must not come before the lock of an exclusive transaction, which its rollback would release.
+  const openings = way === 'exclusive' ? ['SHOW role'] : ['SHOW role', 'SAVEPOINT part'];
+
+  it.each(openings)('sees what was committed while it waited for LOCK TABLE after %s', async (opening) => {
     const seen = [];
     handler = async (send) => {
       await send("SET LOCAL app.tenant = 'acme'");
+      await send(opening);
       await send('LOCK TABLE rows');
       seen.push(await send("SELECT n, current_setting('app.tenant') AS tenant FROM rows"));
     };
@@ -73,6 +77,24 @@ it.each(['transaction', 'keyed', 'header', 'job', 'consumer'])(
     expect(seen).toEqual([{ transaction_isolation: 'read committed' }]);
   },
 );
+
+it.each([
+  [['SAVEPOINT a', 'LOCK TABLE rows', 'ROLLBACK TO a', 'ROLLBACK TO a']],
+  [['SAVEPOINT a', 'LOCK TABLE missing', 'ROLLBACK TO a', 'LOCK TABLE rows', 'RELEASE a']],
+  [['SAVEPOINT a', 'LOCK TABLE rows', 'SELECT 1', 'SAVEPOINT b', 'ROLLBACK TO b']],
+  [['SAVEPOINT a', 'publish', 'LOCK TABLE rows', 'ROLLBACK TO a']],
+])('keeps exactly the event that was published before %j', async (steps) => {
+  const id = ++lastId;
+  handler = async (send, tx) => {
+    await tx.publish(Noted, id);
+    for (const step of steps)
+      await (step === 'publish' ? tx.publish(Noted, id) : send(step).catch(() => {}));
+  };
+
+  expect(await service.run('keyed', [id])).toEqual([]);
+  const events = await other.query('SELECT name FROM holdfast_events WHERE payload = $1', [id]);
+  expect(events.rows).toEqual([{ name: Noted.name }]);
+});
 
 it('works on connections whose search path a handler has changed for the session', async () => {
   handler = (send) => send('SET search_path = nowhere');

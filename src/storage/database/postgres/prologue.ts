@@ -8,7 +8,15 @@ type Send = (statement: Statement) => Promise<Result>;
 
 /** PostgreSQL takes no snapshot for these statements. */
 const withoutSnapshot = /^(lock|set|reset|show) /;
+const savepointCommands: ReadonlySet<string> = new Set(['SAVEPOINT', 'RELEASE', 'ROLLBACK']);
 const changesIsolation = /^set (local )?transaction/;
+
+/** A rollback to a savepoint undoes this setting together with the statements that were sent before it. */
+const setMarker: Statement = { sql: "SET LOCAL holdfast.prologue = 'repeated'", parameters: [] };
+const findMarker: Statement = {
+  sql: "SELECT 1 AS found WHERE current_setting('holdfast.prologue', true) = 'repeated'",
+  parameters: [],
+};
 
 /**
  * The statements of a transaction before its handler's first query.
@@ -16,13 +24,16 @@ const changesIsolation = /^set (local )?transaction/;
  * PostgreSQL takes the snapshot at the first query, so a handler that begins with LOCK TABLE expects to see
  * all that was committed before it got the lock. But the platform may have queried already, for example to
  * claim an idempotency key. The transaction then starts over with the handler's statements first. The handler
- * has read nothing yet, so it cannot tell.
+ * has read nothing yet, so it cannot tell. If that puts the platform's statements inside a savepoint of the
+ * handler, they are repeated once more after a rollback to it.
  */
 export class Prologue {
   readonly #ofHandler: Statement[] = [];
   readonly #ofPlatform: { readonly statement: Statement; readonly result: Result }[] = [];
   readonly #isExclusive: boolean;
   #isOver = false;
+  #hasSavepoint = false;
+  #isPlatformInSavepoint = false;
 
   /** An exclusive transaction has queried for its lock. */
   constructor(isExclusive: boolean) {
@@ -37,16 +48,25 @@ export class Prologue {
     // What the platform has read stays valid only under the isolation that it chose.
     const hasRead = this.#ofPlatform.some(({ statement }) => operationOf(statement.sql).kind === 'read');
     const outline = outlineOf(sql);
-    return outline.startsWith('lock ') || (changesIsolation.test(outline) && !hasRead);
+    return (
+      outline.startsWith('lock ') || (changesIsolation.test(outline) && !hasRead && !this.#hasSavepoint)
+    );
   }
 
   record(statement: Statement, result: Result): void {
     if (this.#isOver) return;
 
     const { sql, bookkeeping } = statement;
+    const { name, kind } = operationOf(sql);
     if (bookkeeping !== undefined) {
-      this.#ofPlatform.push({ statement, result });
-    } else if (operationOf(sql).kind === 'other' && withoutSnapshot.test(outlineOf(sql))) {
+      // What the handler publishes or enqueues inside a savepoint must roll back with it.
+      if (this.#hasSavepoint) this.#isOver = true;
+      else this.#ofPlatform.push({ statement, result });
+    } else if (savepointCommands.has(name) && !this.#isExclusive) {
+      // The exclusive lock must not move into a savepoint, whose rollback would release it.
+      this.#hasSavepoint = true;
+      this.#ofHandler.push(statement);
+    } else if (kind === 'other' && withoutSnapshot.test(outlineOf(sql))) {
       this.#ofHandler.push(statement);
     } else {
       this.#isOver = true;
@@ -54,6 +74,7 @@ export class Prologue {
   }
 
   async repeatHandler(send: Send): Promise<void> {
+    this.#isPlatformInSavepoint = this.#hasSavepoint;
     for (const statement of this.#ofHandler) await send(statement);
   }
 
@@ -66,5 +87,15 @@ export class Prologue {
       const cause = new Error('Another transaction committed while this one waited for a lock.');
       throw new DatabaseUnavailable(cause, { isTransient: true, isConflict: true });
     }
+    if (this.#isPlatformInSavepoint) await send(setMarker);
+  }
+
+  mayUndoPlatform({ sql }: Statement): boolean {
+    return this.#isPlatformInSavepoint && operationOf(sql).name === 'ROLLBACK';
+  }
+
+  async repeatPlatformIfUndone(send: Send): Promise<void> {
+    const { rows } = await send(findMarker);
+    if (rows.length === 0) await this.repeatPlatform(send);
   }
 }

@@ -140,6 +140,10 @@ class PostgresTransaction implements Session {
         ? await this.#startOverWith(statement, prologue)
         : await this.#send(statement);
       prologue?.record(statement, result);
+
+      if (prologue?.mayUndoPlatform(statement)) {
+        await prologue.repeatPlatformIfUndone((repeated) => this.#send(repeated));
+      }
       return result;
     } catch (error) {
       const failure = failureOf(error);
@@ -188,7 +192,11 @@ class PostgresTransaction implements Session {
 
     try {
       await this.#parts.connection.command(isExclusive ? handOverLockSql : 'ROLLBACK AND CHAIN');
-      await prologue.repeatHandler(send);
+      await prologue.repeatHandler(send).catch((error: unknown) => {
+        // The handler believes that these statements have succeeded, so no savepoint can recover from this.
+        this.#fatalError = error;
+        throw error;
+      });
       const result = await send(statement);
 
       if (isExclusive) await this.#selectId(takeOverLockSql);

@@ -68,7 +68,9 @@ export function generateProgram(prng, id, role) {
   };
   const steps = (depth) => Array.from({ length: 1 + prng.below(6) }, () => step(depth));
 
-  const opening = pick(prng, [[], [], ['LOCK TABLE public.gate'], [setting(), 'LOCK TABLE public.gate']]);
+  const lock = 'LOCK TABLE public.gate';
+  const lockInSavepoint = { savepoint: [setting(), lock, ...steps(1)], isKept: prng.below(2) === 0 };
+  const opening = pick(prng, [[], [], [lock], [setting(), lock], [lockInSavepoint]]);
   return [...opening, ...steps(0), `SELECT public.note(${id}, 'last')`];
 }
 
