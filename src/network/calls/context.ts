@@ -81,7 +81,7 @@ export class CallContext {
   /** @internal Whether the caller has got a success from another attempt, while this one is being handled. */
   get isReplaced(): boolean {
     const isBeingHandled = this.#response?.headersSent === false;
-    if (!isBeingHandled) return false;
+    if (!isBeingHandled || this.#replaced?.isEmpty) return false;
 
     const sent = parseTraceparent(this.#traceparent, undefined);
     return sent !== undefined && this.#replaced?.has(sent.spanId) === true;

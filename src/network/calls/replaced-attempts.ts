@@ -10,6 +10,10 @@ export const replacedAttemptsPath = '/_holdfast/replaced';
 export class ReplacedAttempts {
   readonly #spanIds = new Set<string>();
 
+  get isEmpty(): boolean {
+    return this.#spanIds.size === 0;
+  }
+
   add(spanId: string): void {
     this.#spanIds.add(spanId);
     if (this.#spanIds.size <= limits.replacedAttemptsMax) return;

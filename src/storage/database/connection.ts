@@ -3,7 +3,7 @@ import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { BeginOptions, Engine, Result, Session, Statement } from './engine.ts';
 import { isTransientFailure } from './errors.ts';
 import { type Operation, operationOf } from './operation.ts';
-import { replacedAttemptError } from './replaced-attempt.ts';
+import { refuseReplacedAttempt, replacedAttemptError } from './replaced-attempt.ts';
 import { type DatabaseHost, withRetries } from './retry.ts';
 import type { DatabaseTelemetry } from './telemetry.ts';
 import type { Catalog } from './values/catalog.ts';
@@ -137,6 +137,7 @@ export class Connection implements DatabaseConnection {
       throw misuse(`${name} would leave a shared connection in a transaction: use transaction() instead.`);
     }
     if (kind === 'other') {
+      if (this.#hasHandlerStatement) refuseReplacedAttempt();
       const result = await this.#send(statement, (bound) => engine.run(bound));
       // The statement has taken effect, so a failure to read the catalog must not be reported as its own.
       if (changesSchema(name)) await this.#options.loadCatalog().catch(() => {});

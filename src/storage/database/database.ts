@@ -8,6 +8,7 @@ import { type Enqueuer, type JobTable, noJobTable } from './enqueuer.ts';
 import { readHistory } from './migrations/history.ts';
 import type { Migrations } from './migrations/list.ts';
 import { Migrator } from './migrations/migrator.ts';
+import { refuseReplacedAttempt } from './replaced-attempt.ts';
 import { withRetries } from './retry.ts';
 import type { StatementTimes } from './statement-times.ts';
 import type { DatabaseStatus } from './telemetry.ts';
@@ -78,15 +79,22 @@ export class Database<Tables> extends Kysely<Tables> {
   }
 
   /** Stores a job of `holdfast/jobs`, and returns its id once that is durable. */
-  readonly enqueue: Enqueuer['enqueue'] = async (job, payload, options) =>
-    (await this.#parts.jobs.add(job, [payload], options))[0] as string;
+  readonly enqueue: Enqueuer['enqueue'] = async (job, payload, options) => {
+    refuseReplacedAttempt();
+    return (await this.#parts.jobs.add(job, [payload], options))[0] as string;
+  };
 
   /** Stores a job for each payload, all or none. */
-  readonly enqueueAll: Enqueuer['enqueueAll'] = (job, payloads, options) =>
-    this.#parts.jobs.add(job, payloads, options);
+  readonly enqueueAll: Enqueuer['enqueueAll'] = async (job, payloads, options) => {
+    refuseReplacedAttempt();
+    return this.#parts.jobs.add(job, payloads, options);
+  };
 
   /** Removes the waiting job with this key. Returns false if there is none. */
-  readonly cancelJob: Enqueuer['cancelJob'] = (job, key) => this.#parts.jobs.cancel(job, key);
+  readonly cancelJob: Enqueuer['cancelJob'] = async (job, key) => {
+    refuseReplacedAttempt();
+    return this.#parts.jobs.cancel(job, key);
+  };
 
   /** Like `transaction()`, and no other exclusive transaction overlaps it, on any instance. */
   exclusively<T>(work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {

@@ -12,3 +12,9 @@ export function replacedAttemptError(): HoldfastError | undefined {
     'The write was rolled back: another attempt of the request has succeeded.',
   );
 }
+
+/** Guards a handler's write that commits by itself, or that the platform's statements carry out. */
+export function refuseReplacedAttempt(): void {
+  const error = replacedAttemptError();
+  if (error !== undefined) throw error;
+}

@@ -13,6 +13,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Queryable } from './bookkeeping.ts';
 import type { Props } from './dialect.ts';
 import type { Enqueuer, JobTable } from './enqueuer.ts';
+import { refuseReplacedAttempt } from './replaced-attempt.ts';
 import { TransactionAttempt, type TransactionHooks } from './transaction-attempt.ts';
 
 interface Publishable<Payload = unknown> {
@@ -70,7 +71,10 @@ function extend<Tx extends Queryable>(
 ): Tx & Publisher & Enqueuer {
   const inOrder = <T>(write: () => Promise<T>): Promise<T> => {
     // Chained, because validation is asynchronous and must not reorder the calls.
-    const written = Promise.resolve(writes.last).then(write);
+    const written = Promise.resolve(writes.last).then(() => {
+      refuseReplacedAttempt();
+      return write();
+    });
     written.catch(() => {});
     writes.last = written;
     return written;
@@ -127,6 +131,7 @@ export class RetryingTransactionBuilder<Tables> extends TransactionBuilder<Table
     const value = await new TransactionAttempt<Tables>(options).run(async (tx) => {
       const result = await work(extend(tx, this.#parts, writes));
       await writes.last;
+      if (writes.last !== undefined) refuseReplacedAttempt();
       return result;
     });
 

@@ -3,6 +3,7 @@ import { ignore } from '../../../foundation/std/index.ts';
 import type { BeginOptions, Engine, Result, ServerState, Session, Statement } from '../engine.ts';
 import { OutcomeUnknown } from '../errors.ts';
 import { limits } from '../limits.ts';
+import { replacedAttemptError } from '../replaced-attempt.ts';
 import { outlineOf } from '../sql-text.ts';
 import type { Warn } from '../warnings.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
@@ -91,6 +92,9 @@ class PostgresEngine implements Engine {
   }
 
   async read(statement: Statement, stalenessMsMax?: number): Promise<Result> {
+    const replaced = replacedAttemptError();
+    if (replaced !== undefined && (await this.#mayWrite(statement))) throw replaced;
+
     const replica = stalenessMsMax === undefined ? undefined : await this.#replicas.choose(stalenessMsMax);
     const { bookkeeping } = statement;
     const server = replica?.server ?? this.#cluster.primary('read');
