@@ -16,6 +16,9 @@ const possibleResponseFields = ['response', 'res', 'raw', 'meta'];
 /** A server writes these itself, unlike the `Retry-After` or `WWW-Authenticate` of an application's error. */
 const receivedHeader = /^(date|server|connection|content-length|transfer-encoding|.*request-?id)$/i;
 
+/** The base classes of SDK errors that keep only the status and the message of a response. */
+const sdkClassNames: ReadonlySet<string> = new Set(['PostmarkError']);
+
 /**
  * Wraps an error that reports another server's response, so that it is logged and becomes a 500. Its status
  * and message are about this service's own request, and may quote its credentials.
@@ -33,11 +36,19 @@ function carriesResponse(error: Record<string, unknown>): boolean {
   const isAwsV2 = 'requestId' in error && 'retryable' in error;
   return (
     isAwsV2 ||
+    isOfSdkClass(error) ||
     areReceivedHeaders(error.headers) ||
     responseFields.some((name) => error[name] !== undefined) ||
     possibleResponseFields.some((name) => Object(error[name]).headers !== undefined) ||
     typeof Object(error.response).status === 'number'
   );
+}
+
+function isOfSdkClass(error: object): boolean {
+  for (let type = error.constructor; type; type = Object.getPrototypeOf(type)) {
+    if (sdkClassNames.has(type.name)) return true;
+  }
+  return false;
 }
 
 function areReceivedHeaders(headers: unknown): boolean {

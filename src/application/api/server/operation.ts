@@ -18,6 +18,7 @@ import { checked, declaredFailure, failure } from './failures.ts';
 import { requestReader, type ValidRequest } from './input.ts';
 import type { Notifier } from './notifications.ts';
 import type { Transfers } from './transfers.ts';
+import { UnstorableValues } from './unstorable-values.ts';
 import { challengeOf, refuseForgery, type Users } from './users.ts';
 
 export type AnyHandler = (input: unknown, context: object) => unknown;
@@ -73,6 +74,7 @@ class ServedOperation {
   readonly #parts: OperationParts;
   readonly #statuses: readonly number[];
   readonly #read: ReturnType<typeof requestReader>;
+  readonly #unstorable: UnstorableValues | undefined;
   #template: object | undefined;
 
   constructor(binding: Binding, handler: AnyHandler, parts: OperationParts) {
@@ -81,6 +83,9 @@ class ServedOperation {
     this.#parts = parts;
     this.#statuses = statusesOf(binding.operation);
     this.#read = requestReader(binding);
+
+    const isAtomic = typeof binding.operation.idempotencyKey === 'function';
+    this.#unstorable = isAtomic ? new UnstorableValues(binding.name, parts.context.log) : undefined;
   }
 
   handle(raw: EndpointRequest): Promise<EndpointResponse> {
@@ -122,7 +127,11 @@ class ServedOperation {
       return failure(status, { code: 'invalid_argument', message, fields: valid.problems });
     }
     const admitted = { ...valid, raw, user };
-    return this.#parts.middleware?.length ? this.#wrapped(admitted) : this.#execute(admitted, undefined);
+    const response = this.#parts.middleware?.length
+      ? this.#wrapped(admitted)
+      : this.#execute(admitted, undefined);
+    const unstorable = this.#unstorable;
+    return unstorable ? response.catch((error: unknown) => unstorable.rethrow(error)) : response;
   }
 
   async #wrapped(admitted: Admitted): Promise<EndpointResponse> {
@@ -158,6 +167,7 @@ class ServedOperation {
       return this.#run(admitted, this.#contextOf(admitted, added, { ...own, response }), response);
     };
     const failed = async (error: unknown): Promise<EndpointResponse> => {
+      this.#unstorable?.note(error);
       return { ...(await declaredFailure(this.#binding, error)), headers: response?.headers };
     };
     if (operation.idempotencyKey === undefined) return run().catch(failed);

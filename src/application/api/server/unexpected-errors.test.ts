@@ -52,7 +52,11 @@ it('uses the default format where errorBody throws, also for a request that is n
   expect(await response.json()).toEqual({ error: { code: 'not_found', message: 'It is gone.' } });
 });
 
+class PostmarkError extends Error {}
+class InvalidAPIKeyError extends PostmarkError {}
+
 it.each([
+  [{ constructor: InvalidAPIKeyError }, 500],
   [{ headers: { 'request-id': 'r1' } }, 500],
   [{ headers: new Headers({ date: 'today' }) }, 500],
   [{ response: new Response() }, 500],
