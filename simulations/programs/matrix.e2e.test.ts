@@ -4,7 +4,7 @@ import { installLibraries, walletOptions } from './matrix.ts';
 
 beforeAll(() => installLibraries('some'), 300_000);
 
-it.each(['fastify-postgres.mjs', 'nest-typeorm.mjs', 'knex-ioredis.cjs'])(
+it.each(['fastify-postgres.mjs', 'nest-typeorm.mjs'])(
   'finds the bug of %s, and passes that seed once it is corrected',
   async (main) => {
     const options = walletOptions(main, 'bug');

@@ -153,7 +153,8 @@ export class Simulation {
       });
     const explored = await (explorer?.explore() ?? exploreWithInvariant(playOnce, options));
 
-    return publishExploration(explored, {
+    const noted = { ...explored, notes: [...explored.notes, ...this.#servers.refusals.values()] };
+    return publishExploration(noted, {
       ...judging,
       only: replay,
       allowOnlyErrors: this.#given.allowOnlyErrors === true || source === undefined,

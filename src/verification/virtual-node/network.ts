@@ -45,6 +45,8 @@ export class VirtualNetwork {
   readonly #aliases = new Map<string, () => Address | undefined>();
   /** May supply a listener for an address that is not known. */
   intercept: (process: VirtualProcess, address: Address) => Listener | undefined = () => undefined;
+  /** If this is set, a program's connection to the outside is refused and reported, and the run goes on. */
+  onRefusal: ((host: string, text: string) => void) | undefined;
   #freePort: number = limits.firstFreePort;
 
   constructor(scheduler: Scheduler, carry: Carry) {

@@ -1,7 +1,7 @@
 import dns from 'node:dns';
 import net from 'node:net';
 import tls from 'node:tls';
-import { leave } from './escapes.ts';
+import { LeftSimulation, leave } from './escapes.ts';
 import type { Address, Endpoint } from './network.ts';
 import type { AnyFunction, Patches } from './patch.ts';
 import { captureContext, currentThread, runIn, type VirtualProcess } from './process.ts';
@@ -103,10 +103,14 @@ function normalize(args: unknown[]): [Target, AnyFunction | undefined] {
 export function requireKnown(process: VirtualProcess, address: Address): void {
   const { network } = process.universe;
   if (network.knows(network.seenFrom(process, address))) return;
-  leave(
-    process,
-    `connected to ${address.host}:${address.port}`,
-    'give that origin a stand-in in `externals`',
+
+  const what = `connected to ${address.host}:${address.port}`;
+  const instead = 'give that origin a stand-in in `externals`';
+  if (network.onRefusal === undefined || process.options.machine === undefined)
+    leave(process, what, instead);
+  network.onRefusal(
+    address.host,
+    `${new LeftSimulation(what, instead).message} The connection was refused.`,
   );
 }
 

@@ -117,6 +117,16 @@ it('warns of a run that does not repeat, with the first difference', async () =>
   ]);
 });
 
+it('only warns when a call from OpenAPI needs an outside API', async () => {
+  const cwd = project({
+    'main.js': responding("return fetch('https://pay.invalid').catch(() => 'refused');"),
+    'api.json': { openapi: '3.1.0', paths: { '/': { get: {} } } },
+  });
+  const programs = { app: { main: 'main.js', openapi: 'api.json', cwd } };
+  const { warnings } = await simulate({ programs, postgres, seeds: 0 });
+  expect(warnings).toContainEqual(expect.stringMatching(/main.js:1:\d+: it connected to pay.invalid:443/));
+}, 60_000);
+
 it.each([
   [
     "console.error('SECRET is not set'); process.exit(3);",

@@ -24,6 +24,8 @@ export interface Served {
 
 /** PostgreSQL, Redis and SMTP, for all runs of one simulation. Redis starts when it is first used. */
 export class Servers {
+  /** A warning for each outside host that a program could not reach. */
+  readonly refusals = new Map<string, string>();
   readonly #plan: Plan;
   #privatePostgres: StartedServer | undefined;
   #privateRedis: StartedServer | undefined;
@@ -61,6 +63,11 @@ export class Servers {
     this.#redis = redis;
     await postgres?.restore();
 
+    // Calls from OpenAPI reach every operation, and one that needs an outside API must not stop the others.
+    if (Array.isArray(this.#plan.calls)) {
+      world.universe.network.onRefusal = (host, text) =>
+        this.refusals.set(host, this.refusals.get(host) ?? text);
+    }
     interceptConnections(world, {
       postgres(endpoint, refuse) {
         const { standalone } =
