@@ -8,12 +8,13 @@ import { project, responding, responsesOf } from './testing/project.ts';
 it('gives each instance behind the address its own packages, globals and handlers', async () => {
   const folder = project({
     'node_modules/counter/index.js': 'let count = 0; module.exports = () => ++count;',
-    'lib/aliased.js': "module.exports = require('../esm.mjs');",
+    'lib/aliased.custom': "module.exports = require('../esm.mjs');",
     'esm.mjs': 'export let count = 0; export const add = () => ++count;',
     'main.js': responding(`
       global.visits = (global.visits ?? 0) + 1;
       Reflect.visits = (Reflect.visits ?? 0) + 1;
       require('fs').visits = (require('fs').visits ?? 0) + 1;
+      require.extensions['.custom'] = require.extensions['.js'];
       require('aliased').add();
       const hidden = await new Function('file', 'return import(file)')('./esm.mjs');
       Promise.reject(visits);

@@ -83,7 +83,7 @@ export class Scripts {
       _cache: Object.create(null),
       _extensions: { '.js': evaluate, '.json': evaluate, '.node': evaluate },
       _nodeModulePaths: searchPathsOf,
-      _resolveFilename: resolveFilename,
+      _resolveFilename: this.#resolve.bind(this),
       _load: this.#load.bind(this),
       createRequire: (from: string | URL) =>
         this.#requireFor(new Module(String(from).startsWith('file:') ? fileURLToPath(from) : String(from))),
@@ -97,6 +97,23 @@ export class Scripts {
     const { exports, filename } = module;
     const wrapper = instantiate(...this.#host.argumentsFor(filename));
     return wrapper.call(exports, exports, this.#requireFor(module), module, filename, dirname(filename));
+  }
+
+  /** Also tries the extensions that a transpiler, such as ts-node, has registered. */
+  #resolve(request: string, parent?: Requirer, _isMain?: boolean, options?: object): ModuleId {
+    try {
+      return resolveFilename(request, parent, options);
+    } catch (error) {
+      const added = Object.keys(this.api._extensions).filter((each) => !/^\.(js|json|node)$/.test(each));
+      for (const ending of [...added, ...added.map((each) => `/index${each}`)]) {
+        try {
+          return resolveFilename(request + ending, parent, options);
+        } catch {
+          // The first error names what was asked for.
+        }
+      }
+      throw error;
+    }
   }
 
   #load(request: string, parent?: ScriptModule, isMain = false): unknown {
@@ -163,7 +180,7 @@ function searchPathsOf(folder: string): string[] {
 function resolveFilename(
   request: string,
   parent?: Requirer,
-  _isMain?: boolean,
+
   options?: object,
 ): ModuleId {
   const key = `${parent?.filename}\0${request}\0${JSON.stringify(options)}`;
