@@ -19,6 +19,10 @@ const pageTag = /<(?:input|meta)\b[^>]*>/gi;
 export const looksRandom = (value: unknown): value is string =>
   typeof value === 'string' && /^(?!\d{4}-\d\d-)(?=.*[\dA-Z])[^\s@]{16,}$/.test(value);
 
+/** Some servers issue a token with the word that goes before it in `Authorization`. */
+const withoutScheme = (value: unknown): unknown =>
+  typeof value === 'string' ? value.replace(/^(Bearer|Token|JWT) (?=\S+$)/, '') : value;
+
 /** The values of a response that a client may use: those of its body, cookies and headers, and of forms. */
 export function issuedBy({ body, cookies, headers = {} }: Reply): Leaf[] {
   const tags = typeof body === 'string' ? (body.match(pageTag) ?? []) : [];
@@ -31,7 +35,8 @@ export function issuedBy({ body, cookies, headers = {} }: Reply): Leaf[] {
   const id = typeof body === 'string' && /^\S{1,2000}$/.test(body) ? body : undefined;
 
   const data = typeof body === 'string' ? { id, ...Object.fromEntries(fields) } : body;
-  return leavesOf({ body: data, cookies, headers: { ...headers, location } });
+  const leaves = leavesOf({ body: data, cookies, headers: { ...headers, location } });
+  return leaves.map(({ path, value }) => ({ path, value: withoutScheme(value) }));
 }
 
 /** Finds the responses that the values of recorded requests came from. */

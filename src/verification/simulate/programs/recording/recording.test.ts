@@ -47,6 +47,15 @@ it('carries ids by their names, and tokens and cookies, but no other equal numbe
   });
 });
 
+it('carries a token that was issued with its scheme', async () => {
+  const data = `Bearer ${token}`;
+  const recording = read(
+    har(entry('POST /login', { reply: { data } }), entry('GET /me', { headers: { Authorization: data } })),
+  );
+  const { caller } = await after(recording, { body: { data: 'Bearer new' } });
+  expect(caller.headers.authorization).toBe('Bearer new');
+});
+
 it('signs in the requests of a recording that the browser has sanitized', async () => {
   const { caller } = await after(read(har(signIn, entry('GET /me'))), signedIn);
   expect(caller).toMatchObject({ token: 'new', cookies: { sid: 'fresh' } });
