@@ -63,6 +63,9 @@ function watchResources(patches: Patches): void {
     if (type === 'TickObject') scheduler.hasTicks = true;
     else if (type === 'Timeout') adoptTimeout(resource, thread);
     else if (type === 'Immediate' && !process.universe.isOver) adoptImmediate(resource, thread);
+    // A chain of immediates would outlive the simulation, and then reach the real network.
+    else if (type === 'Immediate' && process.universe.isClosed)
+      Object.assign(resource, { _onImmediate() {} });
     else if (type === 'ZLIB') adoptZlib(resource, process);
     else if (type === 'MESSAGEPORT')
       process.universe.cleanUps.push(() => (resource as MessagePort).close());

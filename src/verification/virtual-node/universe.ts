@@ -14,6 +14,8 @@ export class Universe {
   /** Release real resources when the run has ended. */
   readonly cleanUps: (() => void)[] = [];
   isOver = false;
+  /** Its sockets have been closed too, so none of its code may run again. */
+  isClosed = false;
   /** Returns the application's line on the current stack, if it is wanted. */
   siteOnStack: () => string | undefined = () => undefined;
   readonly #processes: VirtualProcess[] = [];
@@ -45,5 +47,8 @@ export class Universe {
       await setImmediate();
       await setImmediate();
     }
+
+    this.isClosed = true;
+    await setImmediate();
   }
 }

@@ -128,6 +128,20 @@ it('only warns when a call from OpenAPI needs an outside API', async () => {
   expect(warnings).toContainEqual(expect.stringMatching(/main.js:1:\d+: it connected to pay.invalid:443/));
 }, 60_000);
 
+it('runs none of a program after the simulation has ended', async () => {
+  const folder = project({
+    'main.js': responding(`const spin = () => setImmediate(spin, (Math.spins = (Math.spins ?? 0) + 1));
+      require('net').connect(25, 'mail.invalid').on('close', spin);
+      return 1;`),
+  });
+  await responsesOf(folder, { postgres });
+  expect(Math.spins).toBeGreaterThan(0);
+
+  delete Math.spins;
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(Math.spins).toBeUndefined();
+});
+
 it.each([
   [
     "console.error('SECRET is not set'); process.exit(3);",

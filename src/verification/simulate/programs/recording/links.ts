@@ -27,8 +27,8 @@ const withoutScheme = (value: unknown): unknown =>
 export function issuedBy({ body, cookies, headers = {} }: Reply): Leaf[] {
   const tags = typeof body === 'string' ? (body.match(pageTag) ?? []) : [];
   const fields = tags.map((tag) => [
-    /\bname=["']([^"']*)/.exec(tag)?.[1],
-    /\b(?:value|content)=["']([^"']*)/.exec(tag)?.[1],
+    /\bname=["']?([^"'\s>]*)/.exec(tag)?.[1],
+    /\b(?:value|content)=["']?([^"'\s>]*)/.exec(tag)?.[1],
   ]);
   // The last part of a location is what was created, if it is an id.
   const location = headers.location?.split(/[/?&=]/).findLast((part) => /^[^:]*\d[^:]*$/.test(part));

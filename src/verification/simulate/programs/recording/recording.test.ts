@@ -56,6 +56,14 @@ it('carries a token that was issued with its scheme', async () => {
   expect(caller.headers.authorization).toBe('Bearer new');
 });
 
+it('carries the hidden field of a form', async () => {
+  const page = entry('GET /');
+  page.response.content = { mimeType: 'text/html', text: `<input name=_csrf value=${token}>` };
+  const recording = read(har(page, entry('POST /login', { body: { _csrf: token } })));
+  const { input } = await after(recording, { body: '<input value="new" name="_csrf">' });
+  expect(input.body).toEqual({ _csrf: 'new' });
+});
+
 it('signs in the requests of a recording that the browser has sanitized', async () => {
   const { caller } = await after(read(har(signIn, entry('GET /me'))), signedIn);
   expect(caller).toMatchObject({ token: 'new', cookies: { sid: 'fresh' } });
