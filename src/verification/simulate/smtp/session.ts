@@ -6,7 +6,8 @@ const accepted = '250 OK';
 const authenticated = '235 Authenticated';
 /** The base64 of `Username:` and `Password:`. */
 const loginPrompts = ['334 VXNlcm5hbWU6', '334 UGFzc3dvcmQ6'];
-const capabilities = ['250-smtp.simulated', '250-8BITMIME', '250-SMTPUTF8', '250 AUTH PLAIN LOGIN XOAUTH2'];
+/** AUTH is accepted but not offered, because Nodemailer would then refuse the empty password of a .env. */
+const capabilities = ['250-smtp.simulated', '250-8BITMIME', '250 SMTPUTF8'];
 
 /** One connection to the stand-in for SMTP (RFC 5321). It accepts any password and any recipient. */
 export class SmtpSession {
