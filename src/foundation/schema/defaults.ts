@@ -4,33 +4,9 @@
  */
 import { toJson } from './json.ts';
 import type { Schema } from './schema.ts';
-
-/** The members through which the two libraries nest their schemas. */
-interface SchemaNode extends Schema {
-  readonly type?: string;
-  readonly def?: SchemaNode;
-  readonly innerType?: SchemaNode;
-  readonly wrapped?: SchemaNode;
-  readonly in?: SchemaNode;
-  readonly out?: SchemaNode;
-  readonly shape?: Readonly<Record<string, SchemaNode>>;
-  readonly entries?: Readonly<Record<string, SchemaNode>>;
-  readonly element?: SchemaNode;
-  readonly item?: SchemaNode;
-  readonly valueType?: SchemaNode;
-  readonly value?: SchemaNode;
-  readonly left?: SchemaNode;
-  readonly right?: SchemaNode;
-  readonly options?: readonly SchemaNode[];
-  readonly discriminator?: string;
-  readonly key?: unknown;
-  readonly pipe?: readonly { readonly type: string }[];
-  readonly default?: unknown;
-}
+import { partsOf, type SchemaNode } from './schema-node.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
-
-const partsOf = (schema: SchemaNode): SchemaNode => schema.def ?? schema;
 
 /**
  * Returns stored JSON with the defaults of the fields that it lacks, or the same object if it lacks none.

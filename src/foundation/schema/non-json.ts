@@ -1,30 +1,11 @@
 import type { Schema } from './schema.ts';
+import { partsOf, type SchemaNode } from './schema-node.ts';
 
 export interface NonJsonField {
   readonly field: string;
   readonly type: string;
   /** Every valid value has the field. */
   readonly isRequired: boolean;
-}
-
-/** The parts of a valibot schema, or of a zod schema's `def`. Standard Schema itself cannot be inspected. */
-interface SchemaNode {
-  readonly def?: SchemaNode;
-  readonly type?: string;
-  readonly coerce?: boolean;
-  readonly keepsDates?: boolean;
-  readonly shape?: Readonly<Record<string, SchemaNode>>;
-  readonly entries?: Readonly<Record<string, SchemaNode>>;
-  readonly pipe?: readonly { readonly kind: string }[];
-  readonly in?: SchemaNode;
-  readonly out?: SchemaNode;
-  readonly innerType?: SchemaNode;
-  readonly wrapped?: SchemaNode;
-  readonly element?: SchemaNode;
-  readonly item?: SchemaNode;
-  readonly valueType?: SchemaNode;
-  readonly items?: readonly SchemaNode[];
-  readonly options?: readonly SchemaNode[];
 }
 
 const nonJsonTypes = new Set(['bigint', 'set', 'map', 'symbol', 'nan', 'file', 'blob']);
@@ -48,7 +29,7 @@ export function nonJsonFields(
     if (!given || visited.has(given) || visited.size >= nodesMax) return;
     visited.add(given);
 
-    const node = given.def ?? given;
+    const node = partsOf(given);
     const type = typeof node.type === 'string' ? node.type : '';
     const isTransformed =
       Array.isArray(node.pipe) && node.pipe.some(({ kind }) => kind === 'transformation');
@@ -67,7 +48,7 @@ export function nonJsonFields(
   };
 
   const isKnownLibrary = ['zod', 'valibot'].includes(schema?.['~standard'].vendor ?? '');
-  if (isKnownLibrary) visit(schema as SchemaNode, name, true);
+  if (isKnownLibrary) visit(schema, name, true);
   return found;
 }
 

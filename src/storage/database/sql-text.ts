@@ -75,3 +75,5 @@ export const isOwnStatement = (sql: string): boolean =>
   /\b(from|into|update|table|exists|on) "?holdfast_/i.test(sql);
 
 export const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+
+export const quoteLiteral = (text: string): string => `'${text.replaceAll("'", "''")}'`;

@@ -5,7 +5,13 @@ import {
   type Session,
 } from '../../storage/database/engines/index.ts';
 import type { VirtualProcess } from '../virtual-node/index.ts';
-import { applicationSite, type FaultPoint, isPlatformTable, tablesOf } from './points.ts';
+import {
+  applicationSite,
+  describeStatement,
+  type FaultPoint,
+  isPlatformTable,
+  tablesOf,
+} from './points.ts';
 import type { World } from './world.ts';
 
 type Statement = Parameters<Session['query']>[0];
@@ -76,7 +82,7 @@ function pointAfterRead(world: World, statement: Statement, { rows }: Result): F
   const tables = statement.sql.includes('holdfast_') ? [] : tablesOf(statement.sql);
   if (tables.length === 0) return undefined;
 
-  const detail = `${describe(statement)}\n${rows.length} ${rows.length === 1 ? 'row' : 'rows'}`;
+  const detail = `${describeStatement(statement)}\n${rows.length} ${rows.length === 1 ? 'row' : 'rows'}`;
   const site = world.needsSites ? applicationSite() : undefined;
   return { kind: 'read', phase: 'after', tables, detail, site };
 }
@@ -142,7 +148,7 @@ class FallibleSession implements Session {
   async #commitWrites(): Promise<Error | undefined> {
     const { world, process, isShared } = this.#user;
     const tables = [...new Set(this.#writes.flatMap(({ sql }) => writtenTablesOf(sql)))];
-    const detail = this.#writes.map(describe).join('\n');
+    const detail = this.#writes.map(describeStatement).join('\n');
     const point = { kind: 'commit', tables, detail, site: this.#site } as const;
     if (!this.#isMigration && !tables.every(isPlatformTable)) world.hasApplicationWrites = true;
 
@@ -151,8 +157,7 @@ class FallibleSession implements Session {
     await held;
     await whileRunning(this.#user);
 
-    const what = `a commit to ${tables.join(', ')}`;
-    const lost = world.strikes('commit', process.name, what, () => `loses its database during ${what}`);
+    const lost = world.strikesCommit(process, tables);
     const isApplied = !isForced && (!lost || lost.random.chance(0.5));
     await this.#end(isApplied ? 'commit' : 'rollback');
     if (isApplied) await reach(this.#user, { ...point, phase: 'after' });
@@ -173,8 +178,4 @@ class FallibleSession implements Session {
 function writtenTablesOf(sql: string): string[] {
   const targets = sql.match(/\b(into|delete\s+from|(?<!do |for |key )update)\s+\S+/gi);
   return targets === null ? ['schema'] : tablesOf(targets.join(' '));
-}
-
-function describe({ sql, parameters }: Statement): string {
-  return parameters.length === 0 ? sql : `${sql} -- ${parameters.map(String).join(', ')}`;
 }

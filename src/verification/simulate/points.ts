@@ -22,6 +22,15 @@ export function describePoint({ kind, phase, tables }: FaultPoint): string {
   return `${phase} ${action} ${tables.join(', ')}`;
 }
 
+/** A statement in the `detail` of a point. */
+export function describeStatement(statement: {
+  readonly sql: string;
+  readonly parameters: readonly unknown[];
+}): string {
+  const { sql, parameters } = statement;
+  return parameters.length === 0 ? sql : `${sql} -- ${parameters.map(String).join(', ')}`;
+}
+
 /** Whether a table belongs to Holdfast or to the database, not to the application. */
 export const isPlatformTable = (table: string): boolean =>
   /^(holdfast_|sqlite_|pg_|pragma_|information_schema|schema_versions$)/.test(table);
@@ -56,6 +65,9 @@ export function applicationSite(): string | undefined {
 
 /** Whether a point concerns only the platform's own tables. */
 export const isBookkeeping = ({ tables }: FaultPoint): boolean => tables.every(isPlatformTable);
+
+export const isApplicationCommit = (point: FaultPoint): boolean =>
+  point.kind === 'commit' && !isBookkeeping(point);
 
 /** Whether a commit hands work to a job, a consumer or a saga, or is made by one. */
 export const isHandoff = ({ kind, tables }: FaultPoint): boolean =>

@@ -106,14 +106,6 @@ function start(
     onExit,
   });
   if (program.service !== infrastructure.registry) world.fallible.add(process);
-  process.onCrash.add(() => {
-    const delayMs = world.faults.findLast(({ kind }) => kind === 'crash')?.durationMs ?? 0;
-    world.restarting.add(name);
-    world.busy(delayMs);
-    world.scheduler.after(delayMs + 50, () => {
-      world.tell({ type: 'note', from: name, text: 'restarts' });
-      start(world, program, directory, undefined);
-    });
-  });
+  process.onCrash.add(() => world.restartLater(name, () => start(world, program, directory, undefined)));
   process.after(0, () => void program.main(directory));
 }

@@ -146,6 +146,24 @@ export class World {
     return this.onPoint?.(process, point);
   }
 
+  /** Draws the fault in which a process loses its database while it commits to these tables. */
+  strikesCommit({ name }: VirtualProcess, tables: readonly string[]): Fault | undefined {
+    const what = `a commit to ${tables.join(', ')}`;
+    return this.strikes('commit', name, what, () => `loses its database during ${what}`);
+  }
+
+  /** Calls `start` when a crashed instance has been down for as long as its fault says. */
+  restartLater(instance: string, start: () => void): void {
+    const delayMs = this.faults.findLast(({ kind }) => kind === 'crash')?.durationMs ?? 0;
+    this.restarting.add(instance);
+    this.busy(delayMs);
+
+    this.scheduler.after(delayMs + 50, () => {
+      this.tell({ type: 'note', from: instance, text: 'restarts' });
+      start();
+    });
+  }
+
   /** Returns the failure that the explorer has chosen for the point just reached, once. */
   takeForcedFailure(): World['forcedFailure'] {
     const failure = this.forcedFailure;

@@ -2,5 +2,5 @@
 export type { Engine, Session } from '../engine.ts';
 export { DatabaseUnavailable, OutcomeUnknown } from '../errors.ts';
 export { engines, openDatabaseOn } from '../open.ts';
-export { isOwnStatement, mapSql, outlineOf } from '../sql-text.ts';
+export { isOwnStatement, mapSql, outlineOf, quoteIdentifier, quoteLiteral } from '../sql-text.ts';
 export { tableTypes } from '../table-types.ts';

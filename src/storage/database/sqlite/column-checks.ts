@@ -1,5 +1,5 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
-import { quoteIdentifier } from '../sql-text.ts';
+import { quoteIdentifier, quoteLiteral } from '../sql-text.ts';
 import { type Column, sqliteColumnsSql } from '../values/catalog.ts';
 import { placeholders } from '../values/types.ts';
 import type { Warn } from '../warnings.ts';
@@ -47,8 +47,6 @@ const replacements: readonly (readonly [RegExp, string])[] = [
   [/^(small|big)?serial$/, '{id}'],
   [/^(char|character) ?(\(|$)|^(uuid|time|interval|)$|\[\]$/, 'TEXT'],
 ];
-
-const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
 /**
  * Checks written values against their columns, since SQLite stores anything anywhere. The checks are
@@ -114,7 +112,7 @@ export class ColumnChecks {
 
 function* checksFor(column: Column, value: string, isChanged: string): Iterable<string> {
   const name = `${column.table}.${column.name}`;
-  const warning = (text: string): string => `holdfast_warn(${literal(text)})`;
+  const warning = (text: string): string => `holdfast_warn(${quoteLiteral(text)})`;
   if (column.isKey && !column.isGenerated) {
     yield `SELECT ${warning(`${name} is a key, for which PostgreSQL refuses NULL.`)} WHERE ${value} IS NULL;`;
   }
@@ -123,7 +121,7 @@ function* checksFor(column: Column, value: string, isChanged: string): Iterable<
     portable ?? (column.type === 'date' ? portableRules[placeholders.date.sqlite] : ordinaryRule(column));
   if (rule === undefined) return;
   const action = portable
-    ? `RAISE(ABORT, ${literal(`${name} takes ${rule[1]}.`)})`
+    ? `RAISE(ABORT, ${quoteLiteral(`${name} takes ${rule[1]}.`)})`
     : warning(`${name} was given a value that PostgreSQL refuses or changes: it takes ${rule[1]} there.`);
   const condition = rule[0].replaceAll('$', () => value);
   yield `SELECT ${action} WHERE ${value} IS NOT NULL ${isChanged} AND NOT (${condition});`;

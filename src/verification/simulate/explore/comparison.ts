@@ -1,3 +1,4 @@
+import { virtualEpochMs } from '../../virtual-node/index.ts';
 import { type Call, isSuccess, outcomeOf, type Reply } from '../calls/call.ts';
 import { fieldsOf, jsonOf, type Leaf, leavesOf } from '../calls/values.ts';
 import type { Tables } from '../tables/store.ts';
@@ -18,7 +19,6 @@ export interface Change {
 export const lineOf = ({ sign, table, cells }: Change): string => `${sign} ${table}  ${cells.join(' ')}`;
 
 const hourMs = 3_600_000;
-const runStartMs = Date.UTC(2030, 0, 1);
 const counter = /attempt|tries|retry|version|revision|fenc|epoch|generation|deliveries|error/i;
 const attemptsTable = /attempts$|rate_?limit|throttl/i;
 const anyValue = '*';
@@ -172,12 +172,12 @@ function timeOf(value: unknown): number | undefined {
     return day === undefined ? undefined : Date.parse(`${day}T${time}Z`) || undefined;
   }
   if (typeof value !== 'number') return undefined;
-  return [value, 1_000 * value].find((ms) => Math.abs(ms - runStartMs) < 10 * 365 * 24 * hourMs);
+  return [value, 1_000 * value].find((ms) => Math.abs(ms - virtualEpochMs) < 10 * 365 * 24 * hourMs);
 }
 
 /** Keeps the day, so that a subscription that was extended once differs from one extended twice. */
 function describeTime(timeMs: number): string {
   // Few durations end near this hour, where the time that a trial takes would change the day.
-  const days = Math.floor((timeMs - runStartMs + 10.3 * hourMs) / (24 * hourMs));
+  const days = Math.floor((timeMs - virtualEpochMs + 10.3 * hourMs) / (24 * hourMs));
   return days <= 0 ? '<now>' : `<in ${days} d>`;
 }

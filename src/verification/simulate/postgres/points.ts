@@ -1,5 +1,5 @@
 import type { Endpoint } from '../../virtual-node/index.ts';
-import type { FaultPoint } from '../points.ts';
+import { describeStatement, type FaultPoint } from '../points.ts';
 import type { World } from '../world.ts';
 import type { Execution, Statement } from './statement.ts';
 import { commandTags, errorField, fromServer, type Message, parametersOf, typeOf } from './wire.ts';
@@ -16,7 +16,7 @@ const writtenBy = (executions: readonly Execution[]): string[] =>
 
 function describe({ command, bind }: Execution): string {
   const parameters = bind === undefined ? [] : parametersOf(bind);
-  return parameters.length === 0 ? command.sql : `${command.sql} -- ${parameters.map(String).join(', ')}`;
+  return describeStatement({ sql: command.sql, parameters });
 }
 
 /** Finds the reads and commits of one connection in its messages, whichever driver sends them. */
@@ -94,13 +94,7 @@ export class FaultPoints {
     const { process } = this.#client;
     if (!process.isAlive) return undefined;
 
-    const what = `a commit to ${tables.join(', ')}`;
-    const fault = this.#world.strikes(
-      'commit',
-      process.name,
-      what,
-      () => `loses its database during ${what}`,
-    );
+    const fault = this.#world.strikesCommit(process, tables);
     return fault && (fault.random.chance(0.5) ? 'lost' : 'rollback');
   }
 

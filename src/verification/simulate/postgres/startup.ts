@@ -1,3 +1,4 @@
+import { quoteLiteral } from '../../../storage/database/engines/index.ts';
 import { fromServer, message, stringsOf, transactionStatus } from './wire.ts';
 
 /** The first packet of a connection. */
@@ -49,9 +50,8 @@ export function greeting(parameters: ReadonlyMap<string, string>): Buffer {
 
 /** Returns the statement that applies the settings, and seeds `random()` with a number from 0 to 1. */
 export function sessionSql(settings: Iterable<readonly [string, string]>, seed: number): string {
-  const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
   const calls = [...settings].map(
-    ([name, value]) => `set_config(${literal(name)}, ${literal(value)}, false)`,
+    ([name, value]) => `set_config(${quoteLiteral(name)}, ${quoteLiteral(value)}, false)`,
   );
   return `SELECT ${[...calls, `setseed(${seed})`].join(', ')}`;
 }

@@ -17,7 +17,8 @@ async function withDecoys(files) {
     return server.address().port;
   };
   await listen(join(folder, '.s.PGSQL.5432'));
-  const [port, mailPort] = [await listen(0, '127.0.0.1'), await listen(0, '127.0.0.1')];
+  const port = await listen(0, '127.0.0.1');
+  const mailPort = await listen(0, '127.0.0.1');
   const variables = [
     `DB_PORT=${port}`,
     `MAIL_PORT=${mailPort}`,

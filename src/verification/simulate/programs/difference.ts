@@ -9,6 +9,8 @@ function describe(event: StoryEvent | undefined, redact: (text: string) => strin
   return redact(`${from} ${text} ${detail} at ${atMs.toFixed(3)} ms`).replaceAll(/\s+/g, ' ');
 }
 
+const eventsOf = ({ story }: World): StoryEvent[] => story.filter(({ type }) => type !== 'note');
+
 /** Says where two runs of one seed part. Returns undefined if they are the same. */
 export function firstDifference(
   one: World,
@@ -16,9 +18,8 @@ export function firstDifference(
   redact = (text: string): string => text,
 ): string | undefined {
   if (one.traceHash === other.traceHash) return undefined;
-  const [first = [], second = []] = [one, other].map(({ story }) =>
-    story.filter(({ type }) => type !== 'note'),
-  );
+  const first = eventsOf(one);
+  const second = eventsOf(other);
 
   for (let index = 0; index < Math.max(first.length, second.length); index++) {
     const before = describe(first[index], redact);

@@ -180,16 +180,7 @@ class StandaloneInstance {
   }
 
   #restartLater(): void {
-    const world = this.#world;
-    const { instance } = this.#program;
     this.#isReady = false;
-    world.restarting.add(instance);
-
-    const delayMs = world.faults.findLast(({ kind }) => kind === 'crash')?.durationMs ?? 0;
-    world.busy(delayMs);
-    world.scheduler.after(delayMs + 50, () => {
-      world.tell({ type: 'note', from: instance, text: 'restarts' });
-      void this.start();
-    });
+    this.#world.restartLater(this.#program.instance, () => void this.start());
   }
 }

@@ -31,8 +31,9 @@ export class RedisSession {
     const reader = new FrameReader();
     const data = (bytes: Buffer): boolean => {
       for (const { value } of reader.read(bytes)) {
-        const [name = '', ...args] = [value].flat().map(String);
-        this.#commands.push([name.toUpperCase(), ...args]);
+        const words = [value].flat().map(String);
+        const name = words[0] ?? '';
+        this.#commands.push([name.toUpperCase(), ...words.slice(1)]);
         if (this.#commands.length === 1) this.#next();
       }
       return true;

@@ -1,3 +1,4 @@
+import { quoteIdentifier, quoteLiteral } from '../../../storage/database/engines/index.ts';
 import { isPlatformTable } from '../points.ts';
 
 export interface TableColumn {
@@ -28,8 +29,7 @@ export interface Dialect {
   skipIds(tables: readonly TableLayout[], count: number): string[];
 }
 
-const literal = (text: string): string => `'${text.replaceAll("'", "''")}'`;
-const identifier = ({ name }: TableColumn): string => `"${name.replaceAll('"', '""')}"`;
+const identifier = ({ name }: TableColumn): string => quoteIdentifier(name);
 const columnList = ({ columns }: TableLayout): string => columns.map(identifier).join();
 
 const sqliteCounters = 'sqlite_sequence';
@@ -49,7 +49,7 @@ const sqlite: Dialect = {
   json({ quoted, columns }) {
     const fields = columns.map((column) => {
       const value = identifier(column);
-      return `${literal(column.name)}, iif(typeof(${value}) = 'blob', hex(${value}), ${value})`;
+      return `${quoteLiteral(column.name)}, iif(typeof(${value}) = 'blob', hex(${value}), ${value})`;
     });
     return `SELECT json_group_array(json_object(${fields.join()})) FROM ${quoted}`;
   },
@@ -73,7 +73,7 @@ const sqlite: Dialect = {
     if (!tables.some(({ name }) => name === sqliteCounters)) return [];
     const names = tables.map(({ name }) => name).filter((name) => !isPlatformTable(name));
     return [
-      `INSERT INTO ${sqliteCounters} SELECT value, 0 FROM json_each(${literal(JSON.stringify(names))})
+      `INSERT INTO ${sqliteCounters} SELECT value, 0 FROM json_each(${quoteLiteral(JSON.stringify(names))})
         WHERE value NOT IN (SELECT name FROM ${sqliteCounters})`,
       `UPDATE ${sqliteCounters} SET seq = seq + ${count} WHERE substr(name, 1, 9) <> 'holdfast_'`,
     ];
@@ -107,7 +107,7 @@ const postgresql: Dialect = {
       .filter(({ dump }) => dump !== '')
       .map(
         ({ table, dump }) => `INSERT INTO ${table.quoted} (${columnList(table)}) OVERRIDING SYSTEM VALUE
-          SELECT ${columnList(table)} FROM unnest(${literal(dump)}::${table.quoted}[])`,
+          SELECT ${columnList(table)} FROM unnest(${quoteLiteral(dump)}::${table.quoted}[])`,
       );
     return [
       // This keeps triggers from firing.

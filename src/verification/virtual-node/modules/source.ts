@@ -11,7 +11,6 @@ interface ModuleSource {
 
 export interface ModuleRequest {
   readonly specifier: string;
-  readonly attributes: Record<string, string>;
   /** An imported name of `*` is the namespace. */
   readonly imports: [local: string, imported: string][];
   readonly reexports: [exported: string, imported: string][];
@@ -128,10 +127,9 @@ function applyEdits(code: string, edits: readonly Edit[]): string {
 }
 
 function requestOf(node: AnyNode): ModuleRequest {
-  const { source, attributes } = node as Extract<AnyNode, { type: 'ImportDeclaration' }>;
+  const { source } = node as Extract<AnyNode, { type: 'ImportDeclaration' }>;
   const request = {
     specifier: String(source.value),
-    attributes: Object.fromEntries(attributes.map(({ key, value }) => [nameOf(key), nameOf(value)])),
     imports: [] as [string, string][],
     reexports: [] as [string, string][],
     exportsAll: node.type === 'ExportAllDeclaration' && !node.exported,

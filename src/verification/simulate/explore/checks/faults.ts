@@ -1,6 +1,6 @@
 import { type Call, isSuccess, isUnknown } from '../../calls/call.ts';
 import { leavesOf } from '../../calls/values.ts';
-import { describePoint, isBookkeeping } from '../../points.ts';
+import { describePoint, isApplicationCommit } from '../../points.ts';
 import { clockTimer } from '../../tables/platform-work.ts';
 import { type Comparison, differenceOf, lineOf } from '../comparison.ts';
 import { limits } from '../limits.ts';
@@ -91,8 +91,7 @@ export const recovers =
     return isComplete && isSwept ? { ...last, check: 'residue' } : first;
   };
 
-const writesOf = (points: readonly PassedPoint[]): PassedPoint[] =>
-  points.filter((point) => point.kind === 'commit' && !isBookkeeping(point));
+const writesOf = (points: readonly PassedPoint[]): PassedPoint[] => points.filter(isApplicationCommit);
 
 /** How many more writes the disturbed trial had than running the call once. */
 const writeCountOf = ({ found, allowed }: Violation): number =>

@@ -1,5 +1,5 @@
 import { type Call, isSuccess, isUnknown } from '../../calls/call.ts';
-import { isBookkeeping, isHandoff } from '../../points.ts';
+import { isApplicationCommit, isBookkeeping, isHandoff } from '../../points.ts';
 import type { Change, Comparison } from '../comparison.ts';
 import { limits } from '../limits.ts';
 import { type Observation, type PassedPoint, subtract } from '../observation.ts';
@@ -155,8 +155,7 @@ function haveBothWon(comparison: Comparison, serial: SerialResults, found: Obser
   const { heldAlone, otherAlone, heldFirst, otherFirst } = serial;
   const allSucceed = ({ replies }: Observation): boolean => replies.every(isSuccess);
   const commitsOf = ({ points }: Observation): number =>
-    points.filter((point) => point.kind === 'commit' && point.phase === 'after' && !isBookkeeping(point))
-      .length;
+    points.filter((point) => isApplicationCommit(point) && point.phase === 'after').length;
 
   const areExclusive =
     allSucceed(heldAlone) && allSucceed(otherAlone) && ![heldFirst, otherFirst].some(allSucceed);
@@ -220,9 +219,7 @@ function hasAdapted(
 function hasCompensated(found: Observation, allowed: Allowed): boolean {
   const actionsOf = ({ points, outside }: Observation): string[] => [
     ...outside.map(({ request }) => request.replace(/[^/]*\d[^/]*/g, '')),
-    ...points
-      .filter((point) => point.kind === 'commit' && !isBookkeeping(point))
-      .map(({ detail = '' }) => detail.replace(/ -- .*/g, '')),
+    ...points.filter(isApplicationCommit).map(({ detail = '' }) => detail.replace(/ -- .*/g, '')),
   ];
   const usual = new Set(allowed.flatMap(([, observation]) => actionsOf(observation)));
   return actionsOf(found).some((action) => !usual.has(action));

@@ -1,0 +1,29 @@
+import type { Schema } from './schema.ts';
+
+/** The parts of a valibot schema, or of a zod schema's `def`. Standard Schema itself cannot be inspected. */
+export interface SchemaNode extends Schema {
+  readonly type?: string;
+  readonly coerce?: boolean;
+  readonly keepsDates?: boolean;
+  readonly def?: SchemaNode;
+  readonly innerType?: SchemaNode;
+  readonly wrapped?: SchemaNode;
+  readonly in?: SchemaNode;
+  readonly out?: SchemaNode;
+  readonly shape?: Readonly<Record<string, SchemaNode>>;
+  readonly entries?: Readonly<Record<string, SchemaNode>>;
+  readonly element?: SchemaNode;
+  readonly item?: SchemaNode;
+  readonly valueType?: SchemaNode;
+  readonly value?: SchemaNode;
+  readonly left?: SchemaNode;
+  readonly right?: SchemaNode;
+  readonly items?: readonly SchemaNode[];
+  readonly options?: readonly SchemaNode[];
+  readonly discriminator?: string;
+  readonly key?: unknown;
+  readonly pipe?: readonly { readonly kind: string; readonly type: string }[];
+  readonly default?: unknown;
+}
+
+export const partsOf = (schema: SchemaNode): SchemaNode => schema.def ?? schema;
