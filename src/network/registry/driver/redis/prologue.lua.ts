@@ -73,7 +73,7 @@ end
 if not whole or was[2] ~= ARGV[1] then
   redis.call('DEL', changes)
   began, epoch, revision, warm = 1, ARGV[2], 0, clock + ${warmingMs}
-  redis.call('HSET', state, 'epoch', epoch, 'run', ARGV[1], 'revision', 0, 'warm', warm)
+  redis.call('HSET', state, 'epoch', epoch, 'run', ARGV[1], 'revision', 0, 'warm', warm, 'started', now)
 end
 redis.call('HSET', state, 'last', now, 'clock', clock, 'size', size, 'bytes', bytes)
 ${shared(historyMax)}`;

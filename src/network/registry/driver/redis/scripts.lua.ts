@@ -1,13 +1,26 @@
 import { limits } from '../../limits.ts';
 import { prologue, type ScriptSettings } from './prologue.lua.ts';
 
+/** The rule of LeasesCore for instances that return late. An earlier release stores no `started`. */
+const prolongWarming = (warmingMs: number): string => `
+local function prolong_warming(sequence)
+  if not warm or sequence <= 1 then return end
+  local started = tonumber(redis.call('HGET', state, 'started')) or now
+  local elapsed = now - started
+  if elapsed <= ${warmingMs / 2} then return end
+
+  warm = math.max(warm, clock + math.min(${warmingMs}, ${limits.warmingMsMax} - elapsed))
+  redis.call('HSET', state, 'warm', warm)
+end
+`;
+
 /** ARGV from 3: service, id, incarnation, leaseMs, sequence or nothing, bytes, the instance as JSON. */
-const put = `
+const put = ({ warmingMs }: ScriptSettings): string => `
 local service, id, incarnation, lease_ms = ARGV[3], ARGV[4], ARGV[5], tonumber(ARGV[6])
 local sequence, length, json = ARGV[7], tonumber(ARGV[8]), ARGV[9]
 local field = service .. '/' .. id
 local lease = read(field)
-
+${prolongWarming(warmingMs)}
 local ordered = '^' .. string.rep('[0-9a-z]', 9) .. '%-' .. string.rep('[0-9a-f]', 8) .. '$'
 -- Byte by byte: Redis compares texts by the locale it was started with.
 local function is_earlier(left, right)
@@ -42,7 +55,10 @@ bytes = others + length
 redis.call('ZADD', leases, clock + lease_ms, field)
 redis.call('ZADD', renewals, clock + lease_ms - math.floor(lease_ms / 3), field)
 redis.call('HSET', sequences, field, sequence)
-if not lease then size = size + 1 end
+if not lease then
+  size = size + 1
+  prolong_warming(tonumber(sequence) or 1)
+end
 if lease and not renews and may_replace(lease.incarnation, incarnation) then
   fence(field, lease.incarnation)
 end
@@ -110,7 +126,7 @@ export type ScriptName = 'put' | 'remove' | 'tick' | 'status' | 'load';
 export function scriptsFor(settings: ScriptSettings): Readonly<Record<ScriptName, string>> {
   const opening = prologue(settings);
   return {
-    put: opening + put,
+    put: opening + put(settings),
     remove: opening + remove,
     tick: opening + tick(settings),
     status: opening + status,
