@@ -19,7 +19,7 @@ it(
     onTestFinished(() => replica.kill());
     const loaded = replica.lines.filter((line) => line.startsWith('loads '));
     expect(loaded).toContainEqual(expect.stringContaining('/node_modules/fastify/'));
-    expect(loaded).toContainEqual(expect.stringContaining('/service/direct-routes.ts'));
+    expect(loaded).toContainEqual(expect.stringContaining('/service/http/direct-routes.ts'));
     const unused = /\/(undici|zod|ajv|kysely|pg|@bufbuild|calls\/core|registry\/core|grpc|database)\//;
     expect(loaded.filter((line) => unused.test(line))).toEqual([]);
   },

@@ -5,7 +5,6 @@ export { type Allowed, callerCheck, checkClaim, everyService } from './access/ca
 export { isCrossSiteWrite, refuseCrossSite } from './access/cross-site.ts';
 export { keyCheck } from './access/key.ts';
 export { plaintextWarning } from './access/plaintext.ts';
-export type { DatabaseReport } from './database/database-command.ts';
 export { defineService, type ServiceContext, type ServiceDefinition } from './define.ts';
 export type {
   /** @deprecated Use `ErrorResponse`. */
@@ -60,5 +59,6 @@ export type { Setting, Settings } from './settings/settings.ts';
 export { exitOnBadUsage } from './settings/usage.ts';
 export { type Variable, variable } from './settings/variable.ts';
 export { readVariables, type VariablesOf, type VariablesSchema } from './settings/variables.ts';
+export type { DatabaseReport } from './storage/database-command.ts';
 export type { HandleMessage, ReceivedMessage } from './telemetry/messages.ts';
 export type { EndedRequest, RequestTelemetry } from './telemetry/requests.ts';

@@ -20,7 +20,7 @@ export type RunOptions = Omit<StartOptions, 'env' | 'log' | 'onState' | 'onBug'>
 export async function runService(definition: ServiceDefinition, options: RunOptions): Promise<void> {
   const command = process.env.HOLDFAST_DATABASE_COMMAND;
   if (command)
-    return (await import('../database/database-command.ts')).runDatabaseCommand(
+    return (await import('../storage/database-command.ts')).runDatabaseCommand(
       command,
       definition,
       options.host,

@@ -6,7 +6,6 @@ import { addresseeMetadata, outsideContext } from '../../../network/calls/servin
 import { type Callers, checkIdentity, everyService } from '../access/callers.ts';
 import { keyGuard } from '../access/key.ts';
 import { plaintextWarning } from '../access/plaintext.ts';
-import { ServiceDatabase } from '../database/database.ts';
 import type { ServiceContext, ServiceDefinition } from '../define.ts';
 import { withFallback } from '../errors.ts';
 import { addFaultRoutes } from '../faults/faults.ts';
@@ -30,6 +29,7 @@ import type { Serving } from '../requests/serving.ts';
 import { isLoopback, parseEnvironment, type ServiceEnvironment } from '../settings/environment.ts';
 import { settingsOf } from '../settings/settings.ts';
 import { readVariables } from '../settings/variables.ts';
+import { ServiceDatabase } from '../storage/database.ts';
 import { messageHandler } from '../telemetry/messages.ts';
 import { ServiceTelemetry } from '../telemetry/telemetry.ts';
 import { type DrainParts, drainService } from './drain.ts';

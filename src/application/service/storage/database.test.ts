@@ -65,6 +65,6 @@ it('a service without a database does not load one', () => {
   const loaded = execFileSync(process.execPath, ['--input-type=module', '-e', script], {
     encoding: 'utf8',
   });
-  expect(loaded).toContain('/service/start');
-  expect(loaded).not.toMatch(/\/src\/database\/|\/kysely\/|\/pg\//);
+  expect(loaded).toContain('/service/lifecycle/start');
+  expect(loaded).not.toMatch(/\/src\/storage\/database\/|\/kysely\/|\/pg\//);
 });
