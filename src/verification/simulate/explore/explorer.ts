@@ -125,8 +125,7 @@ export class Explorer {
       idleWalks = coverage.discoveries === discoveries ? idleWalks + 1 : 0;
 
       const hasReachedAll = source.operations.every(({ name }) => coverage.hasSucceeded(name));
-      const patience = Math.min(Math.max(this.#writerCount, limits.idleWalksMin), limits.idleWalksMax);
-      if (source.isScript || idleWalks >= patience * (hasReachedAll ? 1 : 2)) return;
+      if (source.isScript || idleWalks >= this.#idleWalksAllowed(hasReachedAll)) return;
 
       // With a failure to report and every operation seen, the user is better served by an early answer.
       const hasFailed = [...this.#findings.confirmed.values()].some(isFailure);
@@ -135,6 +134,14 @@ export class Explorer {
       this.#isCutShort =
         until === undefined && hasFailed && hasLookedOn && (hasReachedAll || idleWalks > 0);
     }
+  }
+
+  #idleWalksAllowed(hasReachedAll: boolean): number {
+    const usual = Math.min(Math.max(this.#writerCount, limits.idleWalksMin), limits.idleWalksMax);
+    if (!hasReachedAll) return 2 * usual;
+
+    const isUndersampled = this.#sessions.trials < limits.trialsMin && this.#coverage.pairs.size > 0;
+    return isUndersampled ? limits.idleWalksOfSmallService : usual;
   }
 
   get #writerCount(): number {

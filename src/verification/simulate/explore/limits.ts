@@ -7,6 +7,9 @@ export const limits = {
   /** Exploration ends after as many walks without news as operations may write, within these bounds. */
   idleWalksMin: 3,
   idleWalksMax: 6,
+  /** The walks of a small service try few pairs, so more are allowed until there have been `trialsMin`. */
+  trialsMin: 500,
+  idleWalksOfSmallService: 15,
   /** After a failure, no further walk begins once there have been this many trials for each operation. */
   trialsPerOperationIfFailed: 70,
   /** The calls of a walk: this many, and one more for each operation that may write. */
