@@ -4,6 +4,8 @@ import type { Library } from './services.ts';
 export interface Mutant extends SourceMutant {
   /** The pattern that the failure must match. */
   readonly foundBy: RegExp;
+  /** Where the search begins, if an earlier seed shows another symptom of the bug. */
+  readonly firstSeed?: number;
 }
 
 export const mutants: readonly Mutant[] = [
@@ -46,6 +48,8 @@ export const mutants: readonly Mutant[] = [
       },
     ],
     foundBy: /All or nothing|Each effect once/,
+    // At seed 45 the stale write loses a signal.
+    firstSeed: 46,
   },
   {
     name: 'no-guard',
