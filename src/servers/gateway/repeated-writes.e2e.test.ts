@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { createFetchClient } from '../../application/api/browser/index.ts';
@@ -22,13 +21,13 @@ const registerApi = (idempotent) =>
     remove: { http: 'DELETE /value', idempotent },
   });
 
-function callsTo(ports, attemptTimeoutMs) {
+function callsTo(ports, attemptTimeoutMs, observe) {
   const register = ports.map((port) => ({
     ...instanceAt('register', `http://127.0.0.1:${port}`),
     id: `${port}`,
   }));
   const policies = { register: { attemptTimeoutMs, eject: false } };
-  const calls = createCalls({ host, discovery: fixedDiscovery({ register }), policies });
+  const calls = createCalls({ host, discovery: fixedDiscovery({ register }), policies, observe });
   afterwards(() => calls.close());
   return calls;
 }
@@ -158,14 +157,17 @@ it('a fetch client reports an unknown outcome when its repeated write is refused
 });
 
 it('a plain call waits for the original when the copy is refused first', async () => {
-  const { ports, seen } = await firstThen(async (response) => {
-    await vi.waitUntil(() => seen.length === 2, 10_000);
-    await sleep(50);
+  const copyEnded = Promise.withResolvers();
+  const observe = ({ type, attempt }) => {
+    if (type === 'attempt-ended' && attempt === 2) copyEnded.resolve();
+  };
+  const { ports } = await firstThen(async (response) => {
+    await copyEnded.promise;
     response.writeHead(204).end();
   }, 409);
 
   const holdfast = { idempotent: true, hedge: true, timeoutMs: 5_000 };
-  const response = await callsTo(ports, undefined).fetch('http://register/value', {
+  const response = await callsTo(ports, undefined, observe).fetch('http://register/value', {
     method: 'PUT',
     holdfast,
   });
