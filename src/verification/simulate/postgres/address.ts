@@ -2,5 +2,8 @@
 export const simulatedDatabaseUrl = (name: string): string =>
   `postgres://holdfast@postgres.simulated:5432/${name}`;
 
-/** Marks the connections of Holdfast's engine, which reports its own fault points, as it does on SQLite. */
+/**
+ * The `application_name` of connections from Holdfast's own database engine. That engine reports its reads
+ * and commits to the simulation itself, so they are not taken from the protocol messages too.
+ */
 export const engineApplicationName = 'holdfast-engine';

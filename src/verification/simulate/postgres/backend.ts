@@ -4,23 +4,23 @@ import { limits } from '../limits.ts';
 import {
   errorField,
   fromServer,
-  headerLength,
   type Message,
   MessageReader,
+  messageHeaderLength,
+  messageTypeOf,
   query,
   type TransactionStatus,
   transactionStatus,
-  typeOf,
 } from './wire.ts';
 
-/** A statement never waits for a lock inside the server, where the order would not be the seed's. */
+/** Lock waits fail at once, because the server would grant locks in an order that the seed cannot control. */
 const settings = `SET lock_timeout = 1; SET statement_timeout = 0;
   SET idle_in_transaction_session_timeout = 0; SET synchronous_commit = off`;
 
 /**
  * A real connection. `pg` opens it, and then it carries the messages of one simulated connection at a time.
  */
-export class Backend {
+export class BackendConnection {
   readonly database: string;
   readonly pid: number;
   status: TransactionStatus = transactionStatus.idle;
@@ -36,15 +36,18 @@ export class Backend {
     this.pid = pid;
     this.#socket = socket;
     this.#socket.removeAllListeners('data').on('data', (bytes: Buffer) => this.#read(bytes));
+
     // `lock_timeout` does not end every wait, and a statement may have reset it.
     this.#socket.setTimeout(limits.statementRealMsMax).on('timeout', () => {
       if (this.#waiting.length === 0) return;
+
       this.#failure = new LeftSimulation(
         'ran a statement that keeps waiting inside PostgreSQL',
         'avoid DEFERRABLE transactions, and do not reset lock_timeout',
       );
       this.close();
     });
+
     this.#socket.on('close', () => {
       this.#failure ??= new LeftSimulation(
         'lost its connection to PostgreSQL',
@@ -57,11 +60,13 @@ export class Backend {
   /** Sends messages that end in one Sync or Query, and resolves to the response up to ReadyForQuery. */
   send(messages: readonly Message[]): Promise<Message[]> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
+
     const waiting = Promise.withResolvers<Message[]>();
     if (this.#socket.writableCorked === 0) {
       this.#socket.cork();
       process.nextTick(() => this.#socket.uncork());
     }
+
     this.#waiting.push(waiting);
     for (const each of messages) this.#socket.write(each);
     return waiting.promise;
@@ -93,7 +98,7 @@ export class Backend {
     return this.#notifications.splice(0);
   }
 
-  /** Hands the connection over for good. */
+  /** Gives the socket to the caller. This object must not be used afterwards. */
   detach(): Socket {
     return this.#socket.removeAllListeners('data');
   }
@@ -104,15 +109,17 @@ export class Backend {
 
   #read(bytes: Buffer): void {
     for (const message of this.#reader.read(bytes)) {
-      if (typeOf(message) === fromServer.notification) {
-        // The sender's process id differs from run to run.
-        this.#notifications.push(message.fill(0, headerLength, headerLength + 4));
+      if (messageTypeOf(message) === fromServer.notification) {
+        // The sender's process id is zeroed, because it differs from run to run.
+        message.fill(0, messageHeaderLength, messageHeaderLength + 4);
+        this.#notifications.push(message);
         continue;
       }
 
       this.#received.push(message);
-      if (typeOf(message) !== fromServer.ready) continue;
-      this.status = message.toString('latin1', headerLength) as TransactionStatus;
+      if (messageTypeOf(message) !== fromServer.ready) continue;
+
+      this.status = message.toString('latin1', messageHeaderLength) as TransactionStatus;
       this.#waiting.shift()?.resolve(this.#received);
       this.#received = [];
     }

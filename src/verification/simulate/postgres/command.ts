@@ -2,21 +2,21 @@ import { isOwnStatement, outlineOf } from '../../../storage/database/engines/ind
 import { type TimeoutChange, timeoutMsOf } from './timeouts.ts';
 import { virtualSql } from './virtual-sql.ts';
 
-/** What the text of a Query or a Parse says. */
+/** What the simulation needs to know about the SQL text of a Query or Parse message. */
 export interface SqlCommand {
   readonly sql: string;
-  /** The text for the server, with what would take real time taken out. */
+  /** The SQL to send to the server, in which clocks, sleeps and timeouts no longer use real time. */
   readonly rewritten: string;
   /** The time that its `pg_sleep` calls take. */
   readonly sleepMs: number;
   readonly timeouts: readonly TimeoutChange[];
-  /** It begins or ends a transaction, or changes one in a way that a savepoint would undo or forbid. */
+  /** Whether it is transaction control, such as BEGIN or SAVEPOINT, which must not run in a savepoint. */
   readonly isControl: boolean;
   readonly begins: boolean;
   readonly commits: boolean;
   readonly listens: boolean;
   readonly copiesFromClient: boolean;
-  /** It is a read of Holdfast's own, whose result depends on the tables alone. */
+  /** Whether it is a read issued by Holdfast itself whose result depends only on the tables' contents. */
   readonly isPoll: boolean;
   readonly readTables: readonly string[];
   readonly writtenTables: readonly string[];
@@ -38,7 +38,7 @@ const impure = /\w ?\(|;|\b(for|into|current_\w+|localtime\w*|pg_\w+)\b/;
 const cacheSizeMax = 2_000;
 const cache = new Map<string, SqlCommand>();
 
-export function commandOf(sql: string): SqlCommand {
+export function analyzeSql(sql: string): SqlCommand {
   if (cache.size >= cacheSizeMax) cache.clear();
   const command = cache.get(sql) ?? readCommand(sql);
   cache.set(sql, command);
@@ -59,10 +59,11 @@ function readCommand(sql: string): SqlCommand {
     });
 
   const outline = outlineOf(sql);
-  // An outline is in lower case, and has `_` for each unusual character of a quoted name.
+  // `outlineOf` lowers the case and replaces unusual characters of quoted names by `_`. This undoes that.
   const asWritten = (name: string): string =>
     new RegExp(`"(${name.replaceAll('_', '.')})"`, 'i').exec(sql)?.[1] ?? name;
   const isPureRead = outline.startsWith('select') && !impure.test(outline.replace(pure, ' '));
+
   return {
     sql,
     rewritten,

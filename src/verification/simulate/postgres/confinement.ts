@@ -19,7 +19,7 @@ const wholeServer = new RegExp(
   ].join('|'),
 );
 
-/** Returns the outline of the statement and of the function bodies in it. */
+/** Like `outlineOf`, but it also includes the code in dollar-quoted function bodies. */
 function deepOutlineOf(sql: string): string {
   const open = (text: string): string => text.replace(/^(\$\w*\$)([\s\S]*)\1$/, ';$2;');
   return outlineOf(mapSql(sql, (code) => code, open));
@@ -31,13 +31,14 @@ function deepOutlineOf(sql: string): string {
  */
 export function confineSql(sql: string, isPrivateServer: boolean): string {
   const outline = deepOutlineOf(sql);
-  // Whichever database the program names, it already has the simulation's.
+  // CREATE and DROP DATABASE become no-ops: the program gets the simulation's database under any name.
   if (ownDatabase.test(outline)) return 'DO $$ BEGIN END $$';
 
   const outside = otherServers.exec(outline)?.[0];
   if (outside !== undefined) {
     throw new LeftSimulation(`ran SQL that reaches outside PostgreSQL (${outside})`, 'leave that SQL out');
   }
+
   const global = isPrivateServer ? undefined : wholeServer.exec(outline)?.[0];
   if (global !== undefined) {
     const what = `ran SQL that changes the whole server (${global})`;

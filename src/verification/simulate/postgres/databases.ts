@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import pg from 'pg';
-import { Backend } from './backend.ts';
+import { BackendConnection } from './backend.ts';
 import { ServerUnusable } from './errors.ts';
 import { virtualFunctionsSql } from './virtual-sql.ts';
 
@@ -11,7 +11,7 @@ const tables = `SELECT c.oid, c.oid::regclass::text AS name, pg_relation_size(c.
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
   WHERE relkind = 'r' AND nspname !~ '^(pg_|information_schema$|holdfast_snapshot$)'`;
 
-/** The databases of a simulation that was killed. Each is named after the session that created it. */
+/** Finds the databases that killed simulations left behind. Each name holds the pid of its creator. */
 const abandoned = `SELECT datname FROM pg_database d
   WHERE datname ~ '^holdfast_sim_[0-9]+_[0-9a-f]{12}_[0-9]+$' AND NOT EXISTS (SELECT FROM pg_stat_activity a
     WHERE a.datid = d.oid OR a.pid::text = split_part(d.datname, '_', 3))`;
@@ -23,10 +23,10 @@ interface Table {
   readonly is_used: boolean;
 }
 
-interface Place {
+interface RealDatabase {
   readonly name: string;
   readonly admin: pg.Client;
-  readonly idle: Backend[];
+  readonly idle: BackendConnection[];
   /** The statements that bring back the rows and sequences of the snapshot. */
   refill: string;
   isUsed: boolean;
@@ -34,14 +34,14 @@ interface Place {
 
 /** The real databases of one simulation. They are created at their first use, and removed at its end. */
 export class RealDatabases {
-  /** What the server tells a new connection about itself. */
+  /** The ParameterStatus values that the server sends to a new connection, such as its version. */
   readonly parameters = new Map<string, string>();
   readonly #url: string;
   #prefix = '';
   #hasSnapshot = false;
-  readonly #places = new Map<string, Place>();
+  readonly #databases = new Map<string, RealDatabase>();
   readonly #created: string[] = [];
-  readonly #backends: Backend[] = [];
+  readonly #backends: BackendConnection[] = [];
   #admin!: pg.Client;
 
   constructor(url: string) {
@@ -52,35 +52,37 @@ export class RealDatabases {
     this.#admin = await this.#connect(undefined);
     const [{ pid }] = (await this.#admin.query('SELECT pg_backend_pid() AS pid')).rows;
     this.#prefix = `holdfast_sim_${pid}_${randomBytes(6).toString('hex')}_`;
-    // Another worker may be removing them too.
-    for (const { datname } of (await this.#admin.query(abandoned)).rows)
+
+    // Errors are ignored, because another worker may be dropping the same databases.
+    const { rows: leftovers } = await this.#admin.query(abandoned);
+    for (const { datname } of leftovers)
       await this.#admin.query(`DROP DATABASE IF EXISTS ${datname}`).catch(() => {});
   }
 
-  async acquire(database: string): Promise<Backend> {
-    const place = this.#places.get(database) ?? (await this.#create(database));
-    place.isUsed = true;
-    const idle = place.idle.pop();
+  async acquire(database: string): Promise<BackendConnection> {
+    const real = this.#databases.get(database) ?? (await this.#create(database));
+    real.isUsed = true;
+
+    const idle = real.idle.pop();
     if (idle !== undefined) return idle;
-    const client = await this.#connect(place.name);
-    const backend = new Backend(
-      client.connection.stream as Socket,
-      Reflect.get(client, 'processID'),
-      database,
-    );
+
+    const client = await this.#connect(real.name);
+    const socket = client.connection.stream as Socket;
+    const backend = new BackendConnection(socket, Reflect.get(client, 'processID'), database);
     this.#backends.push(backend);
     await backend.reset();
     return backend;
   }
 
-  async release(backend: Backend): Promise<void> {
+  async release(backend: BackendConnection): Promise<void> {
     await backend.reset();
-    this.#places.get(backend.database)?.idle.push(backend);
+    this.#databases.get(backend.database)?.idle.push(backend);
   }
 
   /** Resolves to the backends that `pid` waits for; none if it does not wait. */
   async blockersOf(pid: number): Promise<number[]> {
-    return (await this.#admin.query('SELECT pg_blocking_pids($1) AS pids', [pid])).rows[0].pids;
+    const { rows } = await this.#admin.query('SELECT pg_blocking_pids($1) AS pids', [pid]);
+    return rows[0].pids;
   }
 
   async cancel(pid: number): Promise<void> {
@@ -88,14 +90,16 @@ export class RealDatabases {
   }
 
   /**
-   * Remembers the rows and sequences as they are now. Creating the tables for each seed would take longer.
+   * Saves the current rows and sequences. Restoring them for each seed is quicker than migrating again.
    */
   async snapshot(): Promise<void> {
     this.#hasSnapshot = true;
-    for (const place of this.#places.values()) {
-      const { admin } = place;
-      const all = (await admin.query<Table>(tables)).rows;
-      // Statistics would change the plans, and so the order of rows, at unforeseeable moments.
+
+    for (const real of this.#databases.values()) {
+      const { admin } = real;
+      const { rows: all } = await admin.query<Table>(tables);
+
+      // Autovacuum updates statistics at unpredictable times, which changes query plans and so row order.
       const statements = all.map(({ name }) => `ALTER TABLE ${name} SET (autovacuum_enabled = false)`);
       const inserts: string[] = [];
       for (const { oid, name, columns } of all.filter((table) => table.is_used)) {
@@ -105,48 +109,56 @@ export class RealDatabases {
             TABLE holdfast_snapshot.t${oid})`,
         );
       }
+
       await admin.query(`CREATE SCHEMA holdfast_snapshot; ${statements.join('; ')};
         CREATE TABLE holdfast_snapshot.sequences AS SELECT format('%I.%I', schemaname, sequencename) AS name,
           coalesce(last_value, start_value) AS value, last_value IS NOT NULL AS is_called FROM pg_sequences`);
-      // In one statement, foreign keys are checked at its end.
+
+      // All inserts are one statement, so foreign keys are checked only after every table is filled.
       const rows = inserts.length === 0 ? '' : `WITH ${inserts.join(', ')}`;
-      place.refill = `${rows} SELECT setval(name, value, is_called) FROM holdfast_snapshot.sequences`;
+      real.refill = `${rows} SELECT setval(name, value, is_called) FROM holdfast_snapshot.sequences`;
     }
   }
 
   /** Brings back the snapshot, with the rows in the same physical order each time. */
   async restore(): Promise<void> {
     if (!this.#hasSnapshot) return;
-    const restore = async (place: Place): Promise<void> => {
-      const used = (await place.admin.query<Table>(tables)).rows.filter((table) => table.is_used);
-      const truncate =
-        used.length === 0 ? '' : `TRUNCATE ${used.map(({ name }) => name).join(', ')} CASCADE;`;
-      await place.admin.query(`${truncate} ${place.refill}`);
-      place.isUsed = false;
+
+    const restore = async (real: RealDatabase): Promise<void> => {
+      const { rows: all } = await real.admin.query<Table>(tables);
+      const filled = all.filter((table) => table.is_used).map(({ name }) => name);
+      const truncate = filled.length === 0 ? '' : `TRUNCATE ${filled.join(', ')} CASCADE;`;
+
+      await real.admin.query(`${truncate} ${real.refill}`);
+      real.isUsed = false;
     };
-    await Promise.all([...this.#places.values()].filter(({ isUsed }) => isUsed).map(restore));
+
+    const used = [...this.#databases.values()].filter(({ isUsed }) => isUsed);
+    await Promise.all(used.map(restore));
   }
 
   async close(): Promise<void> {
     for (const backend of this.#backends) backend.close();
-    for (const { admin } of this.#places.values()) await admin.end();
+    for (const { admin } of this.#databases.values()) await admin.end();
     for (const name of this.#created)
       await this.#admin.query(`DROP DATABASE IF EXISTS ${name} WITH (FORCE)`);
     await this.#admin.end();
   }
 
-  async #create(database: string): Promise<Place> {
+  async #create(database: string): Promise<RealDatabase> {
     const name = `${this.#prefix}${this.#created.length}`;
     this.#created.push(name);
     await this.#admin.query(`CREATE DATABASE ${name} TEMPLATE template0`).catch(refuse);
+
     const admin = await this.#connect(name);
-    const place = { name, admin, idle: [], refill: '', isUsed: false };
-    this.#places.set(database, place);
+    const real = { name, admin, idle: [], refill: '', isUsed: false };
+    this.#databases.set(database, real);
+
     await admin.query('SET synchronous_commit = off');
     await admin.query(virtualFunctionsSql);
     // This setting keeps triggers from firing during a restore, and needs a superuser.
     await admin.query('SET session_replication_role = replica').catch(() => {});
-    return place;
+    return real;
   }
 
   async #connect(database: string | undefined): Promise<pg.Client> {
@@ -154,11 +166,13 @@ export class RealDatabases {
     if (!url?.protocol.startsWith('postgres'))
       refuse(new Error('It must be like postgres://user:password@host:5432/name.'));
     if (database !== undefined) url.pathname = database;
+
     const client = new pg.Client({ connectionString: url.href, connectionTimeoutMillis: 10_000 });
     client.on('error', () => {});
     client.connection.on('parameterStatus', ({ parameterName, parameterValue }) =>
       this.parameters.set(parameterName, parameterValue),
     );
+
     await client.connect().catch(refuse);
     return client;
   }

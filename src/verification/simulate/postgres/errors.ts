@@ -1,13 +1,15 @@
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 
+const tooManyConnections = '53300';
+
 /** The real server has refused the simulation. This does not indicate a bug in the services. */
 export class ServerUnusable extends HoldfastError {
-  /** It has no free connection. */
+  /** Whether the server refused because it has no free connection. */
   readonly isFull: boolean;
 
   constructor(cause: unknown) {
     const text = `The PostgreSQL server of the simulation cannot be used: ${describeError(cause)}`;
     super('failed_precondition', text, { cause });
-    this.isFull = Object(cause).code === '53300';
+    this.isFull = Object(cause).code === tooManyConnections;
   }
 }

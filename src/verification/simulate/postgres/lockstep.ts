@@ -3,17 +3,20 @@ import type { Endpoint } from '../../virtual-node/index.ts';
 import type { World } from '../world.ts';
 import { RealDatabases } from './databases.ts';
 import { PollCache } from './polls.ts';
-import { Session } from './session.ts';
-import { greeting, readOpening } from './startup.ts';
+import { PostgresSession } from './session.ts';
+import { readStartupPacket, startupResponse } from './startup.ts';
+
+/** The server's response to an SSLRequest that it accepts. */
+const tlsAccepted = 'S';
 
 /**
  * A real PostgreSQL server inside the simulation. Each simulated connection is a real one, and one statement
  * runs at a time, in the seed's order, while virtual time stands still.
  */
-export class Lockstep {
+export class LockstepPostgres {
   readonly databases: RealDatabases;
-  readonly sessions = new Set<Session>();
-  /** The simulation started the server, which therefore holds no one's data. */
+  readonly sessions = new Set<PostgresSession>();
+  /** Whether the simulation started the server itself, in which case the server holds no real data. */
   readonly isPrivate: boolean;
   readonly #polls = new Map<string, PollCache>();
 
@@ -22,8 +25,8 @@ export class Lockstep {
     this.isPrivate = isPrivate;
   }
 
-  static async open(url: string, isPrivate: boolean): Promise<Lockstep> {
-    const lockstep = new Lockstep(url, isPrivate);
+  static async open(url: string, isPrivate: boolean): Promise<LockstepPostgres> {
+    const lockstep = new LockstepPostgres(url, isPrivate);
     await lockstep.databases.open();
     return lockstep;
   }
@@ -37,17 +40,20 @@ export class Lockstep {
   accept(world: World, endpoint: Endpoint, database?: string): void {
     const close = (): void => endpoint.close();
     const data = (bytes: Buffer): boolean => {
-      const opening = readOpening(bytes);
-      // Simulated TLS encrypts nothing.
-      if (opening?.type === 'tls') endpoint.write(Buffer.from('S'));
-      else if (opening?.type !== 'startup') close();
-      else {
+      const opening = readStartupPacket(bytes);
+      if (opening?.type === 'tls') {
+        // Simulated TLS encrypts nothing, so the client's next packet is readable too.
+        endpoint.write(Buffer.from(tlsAccepted));
+      } else if (opening?.type !== 'startup') {
+        close();
+      } else {
         const startup = { ...opening, database: database ?? opening.database };
-        this.sessions.add(new Session(this, world, endpoint, startup));
-        endpoint.write(greeting(this.databases.parameters));
+        this.sessions.add(new PostgresSession(this, world, endpoint, startup));
+        endpoint.write(startupResponse(this.databases.parameters));
       }
       return true;
     };
+
     endpoint.attach({ data, end: close, reset: close });
     endpoint.resume();
   }
@@ -64,23 +70,24 @@ export class Lockstep {
     }
   }
 
-  /** A transaction has ended, so a blocked statement may get its lock now. The longest wait goes first. */
+  /** Retries the blocked statements after a transaction has ended, beginning with the longest waiting. */
   wake(database: string): void {
     const blocked = [...this.sessions].filter(
       (each) => each.database === database && each.blockedSinceMs !== undefined,
     );
-    for (const session of blocked.sort((a, b) => (a.blockedSinceMs ?? 0) - (b.blockedSinceMs ?? 0)))
-      session.retry();
+    blocked.sort((a, b) => (a.blockedSinceMs ?? 0) - (b.blockedSinceMs ?? 0));
+    for (const session of blocked) session.retry();
   }
 
   /**
-   * Whether the session waits for itself. Each blocked statement is run once more, to see what it waits
-   * for.
+   * Whether the session is part of a cycle of lock waits. Each blocked statement is run once more, to see
+   * which sessions it waits for.
    */
-  async isDeadlocked(start: Session): Promise<boolean> {
+  async isDeadlocked(start: PostgresSession): Promise<boolean> {
     const reached = new Set([start]);
     for (const session of reached) {
-      for (const pid of await session.findBlockers((own, isOver) => this.#observe(own, isOver))) {
+      const blockers = await session.findBlockers((own, isOver) => this.#observe(own, isOver));
+      for (const pid of blockers) {
         const holder = [...this.sessions].find((each) => each.pid === pid);
         if (holder === start) return true;
         if (holder?.blockedSinceMs !== undefined) reached.add(holder);
@@ -98,7 +105,7 @@ export class Lockstep {
     return [];
   }
 
-  /** Takes the connections back at the end of a run. */
+  /** Closes all sessions at the end of a run, which returns their real connections to the pool. */
   async release(): Promise<void> {
     await Promise.all([...this.sessions].map((session) => session.close()));
   }

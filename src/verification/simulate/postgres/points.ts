@@ -1,30 +1,40 @@
 import type { Endpoint } from '../../virtual-node/index.ts';
 import { describeStatement, type FaultPoint } from '../points.ts';
 import type { World } from '../world.ts';
-import type { Execution, Statement } from './statement.ts';
-import { commandTags, errorField, fromServer, type Message, parametersOf, typeOf } from './wire.ts';
+import type { CommandExecution, Statement } from './statement.ts';
+import {
+  bindParametersOf,
+  commandTags,
+  errorField,
+  fromServer,
+  type Message,
+  messageTypeOf,
+} from './wire.ts';
 
-/** Goes on with the statement, or breaks the connection. */
+/** Continues the statement, or breaks its connection if `isConnectionLost`. */
 type Proceed = (isConnectionLost: boolean) => void;
 
-/** A `WITH` that writes completes as a SELECT. */
+/** Matches the tags of commands that changed rows. A `WITH` query that writes has the tag SELECT. */
 const affectedRows = /^(INSERT 0|UPDATE|DELETE|MERGE|SELECT) [1-9]|^TRUNCATE/;
 
 const unique = (names: readonly string[]): string[] => [...new Set(names)];
-const writtenBy = (executions: readonly Execution[]): string[] =>
+const writtenBy = (executions: readonly CommandExecution[]): string[] =>
   unique(executions.flatMap(({ command }) => command.writtenTables));
 
-function describe({ command, bind }: Execution): string {
-  const parameters = bind === undefined ? [] : parametersOf(bind);
+function describe({ command, bind }: CommandExecution): string {
+  const parameters = bind === undefined ? [] : bindParametersOf(bind);
   return describeStatement({ sql: command.sql, parameters });
 }
 
-/** Finds the reads and commits of one connection in its messages, whichever driver sends them. */
+/**
+ * Reports the reads and commits of one connection as points where a fault can be injected. It finds them in
+ * the protocol messages, so it works with any driver.
+ */
 export class FaultPoints {
   readonly #world: World;
   readonly #client: Endpoint;
-  /** What has changed rows in the open transaction. */
-  #writes: Execution[] = [];
+  /** The commands that have changed rows in the open transaction. */
+  #writes: CommandExecution[] = [];
   #losesResponse = false;
 
   constructor(world: World, client: Endpoint) {
@@ -42,7 +52,8 @@ export class FaultPoints {
       return;
     }
 
-    // A write that finds no row is how many workers poll, so it counts as activity only afterwards.
+    // Many workers poll with an UPDATE that matches no row. So unless a fault is injected here, the write
+    // does not count as activity until `after` has seen it change rows.
     const { busyUntilMs, faults } = this.#world;
     const faultCount = faults.length;
     const held = this.#reach({ kind: 'commit', phase: 'before', tables });
@@ -63,6 +74,7 @@ export class FaultPoints {
 
     const ended = isIdle ? this.#writes.splice(0) : [];
     const hasCommitted = ended.length > 0 && !hasFailed && tags.at(-1) !== 'ROLLBACK';
+
     const used = unique(
       executions.flatMap(({ command }) => [...command.writtenTables, ...command.readTables]),
     );
@@ -76,6 +88,7 @@ export class FaultPoints {
       const detail = executions.map(describe).join('\n');
       held = this.#reach({ kind: 'read', phase: 'after', tables: used, detail });
     }
+
     if (used.length > 0) this.#client.site = undefined;
     this.#resume(held, () => proceed(this.#losesResponse));
   }
@@ -98,11 +111,11 @@ export class FaultPoints {
     return fault && (fault.random.chance(0.5) ? 'lost' : 'rollback');
   }
 
-  /** The catalog has object ids in it, which differ from one database to the next. */
-  #trace(executions: readonly Execution[], response: readonly Message[]): void {
+  /** Adds the rows to the run's trace, except catalog rows, whose object ids differ between databases. */
+  #trace(executions: readonly CommandExecution[], response: readonly Message[]): void {
     if (executions.some(({ command }) => /\bpg_|information_schema/.test(command.sql))) return;
     for (const row of response) {
-      if (typeOf(row) === fromServer.dataRow) this.#world.trace(row);
+      if (messageTypeOf(row) === fromServer.dataRow) this.#world.trace(row);
     }
   }
 }

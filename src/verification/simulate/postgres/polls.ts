@@ -1,9 +1,9 @@
 import type { Statement } from './statement.ts';
 import type { Message } from './wire.ts';
 
-/** Idle services poll all the time. A poll of one database is repeated for real only after a change. */
+/** Caches the responses to the polls of idle services. A poll reaches the server again after a change. */
 export class PollCache {
-  /** These are most of the traffic, and show nothing that a run depends on. */
+  /** Responses to health checks. They are cached for good, because no run depends on their content. */
   readonly #healthChecks = new Map<string, Message[]>();
   readonly #polls = new Map<string, Message[]>();
 
@@ -11,10 +11,12 @@ export class PollCache {
     return this.#healthChecks.get(statement.sql) ?? this.#polls.get(pollKey(statement) ?? '');
   }
 
-  /** Takes note of a statement that left its session outside a transaction. */
+  /** Caches a poll's response, or clears the cached polls. Call it only outside a transaction. */
   remember(statement: Statement, response: Message[]): void {
     const key = pollKey(statement);
-    if (statement.sql.includes('pg_control_system()')) this.#healthChecks.set(statement.sql, response);
+
+    const isHealthCheck = statement.sql.includes('pg_control_system()');
+    if (isHealthCheck) this.#healthChecks.set(statement.sql, response);
     else if (key !== undefined) this.#polls.set(key, response);
     else this.forget();
   }

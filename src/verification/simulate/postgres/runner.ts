@@ -1,4 +1,4 @@
-import type { Backend } from './backend.ts';
+import type { BackendConnection } from './backend.ts';
 import type { Statement } from './statement.ts';
 import { clockSql } from './virtual-sql.ts';
 import { errorField, fromClient, type Message, message, transactionStatus } from './wire.ts';
@@ -8,20 +8,23 @@ const savepoint = 'holdfast_lockstep';
 /** Resolves to the backends that `pid` waits for, and cancels its statement. */
 export type ObserveBlockers = (pid: number, isOver: () => boolean) => Promise<number[]>;
 
-/** `NOWAIT` fails with the same code, but from another routine. */
-const isLockTimeout = (response: readonly Message[]): boolean =>
-  errorField(response, 'code') === '55P03' && errorField(response, 'routine') === 'ProcessInterrupts';
+const lockNotAvailable = '55P03';
 
-/** Runs statements on a real connection, so that one that would wait for a lock leaves no trace. */
+/** `NOWAIT` fails with the same code as a lock timeout, so the routine that raised it is checked too. */
+const isLockTimeout = (response: readonly Message[]): boolean =>
+  errorField(response, 'code') === lockNotAvailable &&
+  errorField(response, 'routine') === 'ProcessInterrupts';
+
+/** Runs statements on a real connection. A statement that would wait for a lock is rolled back instead. */
 export class StatementRunner {
-  readonly backend: Backend;
+  readonly backend: BackendConnection;
   #hasSavepoint = false;
 
-  constructor(backend: Backend) {
+  constructor(backend: BackendConnection) {
     this.backend = backend;
   }
 
-  /** A blocked statement can be tried again. A blocked commit has been rolled back. */
+  /** After `blocked` the statement can be tried again. After `commit blocked` its transaction is gone. */
   async attempt(statement: Statement, wallMs: number): Promise<Message[] | 'blocked' | 'commit blocked'> {
     const { backend } = this;
     const { status } = backend;
@@ -36,6 +39,7 @@ export class StatementRunner {
     const prepared =
       status === transactionStatus.failed ? undefined : backend.command(preparations.join(';'));
     const [response] = await Promise.all([backend.send(statement.messages), prepared]);
+
     if (!isLockTimeout(response)) return response;
     if (isInTransaction && !isGuarded) return 'commit blocked';
 

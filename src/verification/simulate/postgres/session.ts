@@ -4,17 +4,17 @@ import { limits } from '../limits.ts';
 import type { World } from '../world.ts';
 import { engineApplicationName } from './address.ts';
 import { confineSql } from './confinement.ts';
-import type { Lockstep } from './lockstep.ts';
+import type { LockstepPostgres } from './lockstep.ts';
 import { FaultPoints } from './points.ts';
 import { type ObserveBlockers, StatementRunner } from './runner.ts';
 import { type Startup, sessionSql } from './startup.ts';
 import { type Statement, StatementReader } from './statement.ts';
-import { isTimeoutName, type TimeoutName, Timeouts, timeoutMsOf } from './timeouts.ts';
+import { isTimeoutName, SessionTimeouts, type TimeoutName, timeoutMsOf } from './timeouts.ts';
 import { withRealSql } from './virtual-sql.ts';
-import { fatalError, type Message, query, transactionStatus, typeOf } from './wire.ts';
+import { fatalError, type Message, messageTypeOf, query, transactionStatus } from './wire.ts';
 
-/** The errors that the server would raise on real time. */
-const raised = {
+/** The SQLSTATE and message of each error that a real server would raise after waiting in real time. */
+const waitErrors = {
   statementTimeout: ['57014', 'canceling statement due to statement timeout'],
   lockTimeout: ['55P03', 'canceling statement due to lock timeout'],
   deadlock: ['40P01', 'deadlock detected'],
@@ -27,18 +27,18 @@ const idleTooLong = fatalError('25P03', 'terminating connection due to idle-in-t
  * One simulated connection. A statement that would wait for a lock is issued again when another transaction
  * has ended. Timeouts and deadlock detection run on virtual time.
  */
-export class Session {
+export class PostgresSession {
   readonly database: string;
   blockedSinceMs: number | undefined;
-  readonly #lockstep: Lockstep;
+  readonly #lockstep: LockstepPostgres;
   readonly #world: World;
   readonly #endpoint: Endpoint;
   readonly #client: VirtualProcess;
   readonly #reader: StatementReader;
   readonly #points: FaultPoints | undefined;
-  readonly #timeouts = new Timeouts();
+  readonly #timeouts = new SessionTimeouts();
   readonly #settings = new Map<string, string>();
-  /** The first one is running, or waits for its stalled client. */
+  /** The client's unanswered statements. The first is running, or is paused by a fault in its client. */
   readonly #statements: Statement[] = [];
   #runner: StatementRunner | undefined;
   #isRunning = false;
@@ -47,19 +47,25 @@ export class Session {
   /** Counts the statements that have ended, so that a timer can tell whether it still applies. */
   #endedCount = 0;
 
-  constructor(lockstep: Lockstep, world: World, endpoint: Endpoint, { database, settings }: Startup) {
+  constructor(
+    lockstep: LockstepPostgres,
+    world: World,
+    endpoint: Endpoint,
+    { database, settings }: Startup,
+  ) {
     this.database = database;
     this.#lockstep = lockstep;
     this.#world = world;
     this.#endpoint = endpoint;
     this.#client = endpoint.peer.process;
 
-    const hasPoints =
-      world.fallible.has(this.#client) && settings.get('application_name') !== engineApplicationName;
+    const isHoldfastEngine = settings.get('application_name') === engineApplicationName;
+    const hasPoints = world.fallible.has(this.#client) && !isHoldfastEngine;
     this.#points = hasPoints ? new FaultPoints(world, endpoint.peer) : undefined;
 
     const isProgram = this.#client.options.machine !== undefined;
     this.#reader = new StatementReader((sql) => (isProgram ? confineSql(sql, lockstep.isPrivate) : sql));
+
     for (const [name, value] of settings) {
       if (isTimeoutName(name)) this.#timeouts.set({ name, ms: timeoutMsOf(value), isLocal: false });
       else this.#settings.set(name, value);
@@ -94,15 +100,18 @@ export class Session {
   }
 
   async deliverNotifications(): Promise<void> {
-    if (!this.#isListening || !this.#isIdle || this.#runner === undefined) return;
-    this.#endpoint.write(Buffer.concat(await this.#runner.backend.takeNotifications()));
+    const receivesNotifications = this.#isListening && this.#isIdle;
+    if (!receivesNotifications || this.#runner === undefined) return;
+
+    const notifications = await this.#runner.backend.takeNotifications();
+    this.#endpoint.write(Buffer.concat(notifications));
   }
 
   get #statement(): Statement {
     return must(this.#statements[0], 'a statement');
   }
 
-  /** Whether it is outside a transaction. */
+  /** Whether the session is outside a transaction. */
   get #isIdle(): boolean {
     return this.#runner === undefined || this.#runner.backend.status === transactionStatus.idle;
   }
@@ -110,8 +119,10 @@ export class Session {
   #receive(bytes: Buffer): boolean {
     for (const statement of this.#reader.read(bytes)) {
       this.#statements.push(statement);
-      if (this.#statements.length === 1) this.#next();
+      const isOnlyStatement = this.#statements.length === 1;
+      if (isOnlyStatement) this.#next();
     }
+
     if (this.#reader.hasTerminated) this.#world.scheduler.after(0, () => this.close());
     return true;
   }
@@ -132,15 +143,21 @@ export class Session {
 
   #next(): void {
     if (this.#statements.length === 0) return;
-    if (this.#points === undefined) this.#begin();
-    else
-      this.#points.before(this.#statement, this.#isIdle, (isLost) =>
-        isLost ? this.#disconnect() : this.#begin(),
-      );
+
+    if (this.#points === undefined) {
+      this.#begin();
+      return;
+    }
+
+    this.#points.before(this.#statement, this.#isIdle, (isConnectionLost) => {
+      if (isConnectionLost) this.#disconnect();
+      else this.#begin();
+    });
   }
 
   #begin(): void {
     this.#isRunning = true;
+
     let sleepMs = 0;
     for (const { command } of this.#statement.executions) {
       for (const change of command.timeouts) this.#timeouts.set(change);
@@ -154,31 +171,40 @@ export class Session {
 
   async #connect(): Promise<StatementRunner> {
     if (this.#runner !== undefined) return this.#runner;
+
     const backend = await this.#lockstep.databases.acquire(this.database);
     this.#runner = new StatementRunner(backend);
-    await backend.command(sessionSql(this.#settings, this.#client.random('postgres').fraction()));
+
+    const seed = this.#client.random('postgres').fraction();
+    await backend.command(sessionSql(this.#settings, seed));
     return this.#runner;
   }
 
   async #attempt(): Promise<void> {
     const statement = this.#statement;
     const wasIdle = this.#isIdle;
+
     const polls = this.#lockstep.pollsOf(this.database);
-    const known = wasIdle ? polls.recall(statement) : undefined;
-    if (known !== undefined) return this.#end(known);
+    const cached = wasIdle ? polls.recall(statement) : undefined;
+    if (cached !== undefined) return this.#end(cached);
 
     const runner = await this.#connect();
-    const response = await runner.attempt(statement, this.#world.universe.epochMs + this.#world.nowMs);
+    const wallMs = this.#world.universe.epochMs + this.#world.nowMs;
+    const response = await runner.attempt(statement, wallMs);
     if (response === 'commit blocked') return this.#raise('blockedCommit');
     if (response === 'blocked') return this.#block();
 
     if (this.#isIdle) polls.remember(statement, response);
+
     const mayHaveNotified = this.#isIdle && statement.executions.some(({ command }) => !command.isPoll);
     if (mayHaveNotified) await this.#lockstep.deliverNotifications(this.database);
 
-    // A failed transaction can only be rolled back, so nothing but the end of one releases locks.
-    const mayHaveReleased = (statement.isControl && !wasIdle) || statement.sql.includes('advisory_unlock');
-    if (mayHaveReleased) this.#lockstep.wake(this.database);
+    // Locks are released by a commit, a rollback or an advisory unlock. A statement that fails needs no
+    // case of its own, because a rollback has to follow it.
+    const mayHaveEndedTransaction = statement.isControl && !wasIdle;
+    const mayHaveUnlocked = statement.sql.includes('advisory_unlock');
+    if (mayHaveEndedTransaction || mayHaveUnlocked) this.#lockstep.wake(this.database);
+
     return this.#end(response);
   }
 
@@ -192,14 +218,15 @@ export class Session {
     });
   }
 
-  /** The server raises the error itself, so that its transaction is in the state that the client expects. */
-  async #raise(reason: keyof typeof raised): Promise<void> {
-    const [code, text] = raised[reason];
+  /** Makes the real server raise the error, so that its transaction is aborted as the client expects. */
+  async #raise(reason: keyof typeof waitErrors): Promise<void> {
+    const [code, text] = waitErrors[reason];
     this.#world.tell({ type: 'note', from: this.#client.name, text: `${text}: ${this.#statement.sql}` });
 
     const { backend } = await this.#connect();
     const raise = query(`DO $$ BEGIN RAISE '${text}' USING ERRCODE = '${code}'; END $$`);
-    return this.#end(await backend.send([raise]));
+    const response = await backend.send([raise]);
+    return this.#end(response);
   }
 
   #end(response: readonly Message[]): void {
@@ -210,17 +237,24 @@ export class Session {
     if (this.#isIdle) this.#timeouts.endTransaction();
     else this.#onTimeout('idle_in_transaction_session_timeout', () => this.#terminateUnlessRunning());
 
-    const proceed = (isLost: boolean): void => (isLost ? this.#disconnect() : this.#respond(response));
-    if (this.#points === undefined) this.#respond(response);
-    else this.#points.after(this.#statement, response, this.#isIdle, proceed);
+    if (this.#points === undefined) {
+      this.#respond(response);
+      return;
+    }
+
+    this.#points.after(this.#statement, response, this.#isIdle, (isConnectionLost) => {
+      if (isConnectionLost) this.#disconnect();
+      else this.#respond(response);
+    });
   }
 
   #respond(response: readonly Message[]): void {
     if (this.#isClosed) return;
-    const { unasked } = this.#statement;
-    const unaskedIndex = response.findIndex((each) => typeOf(each) === unasked);
-    const asked = response.filter((_, index) => index !== unaskedIndex);
-    this.#endpoint.write(Buffer.concat(asked.map(withRealSql)));
+
+    const { hiddenResponseType } = this.#statement;
+    const hiddenIndex = response.findIndex((each) => messageTypeOf(each) === hiddenResponseType);
+    const visible = response.filter((_, index) => index !== hiddenIndex);
+    this.#endpoint.write(Buffer.concat(visible.map(withRealSql)));
 
     this.#statements.shift();
     this.#next();

@@ -1,5 +1,5 @@
 import { quoteLiteral } from '../../../storage/database/engines/index.ts';
-import { fromServer, message, stringsOf, transactionStatus } from './wire.ts';
+import { fromServer, message, messageStringsOf, transactionStatus } from './wire.ts';
 
 /** The first packet of a connection. */
 export type StartupPacket = { readonly type: 'tls' | 'gss' | 'cancel' } | Startup;
@@ -7,11 +7,12 @@ export type StartupPacket = { readonly type: 'tls' | 'gss' | 'cancel' } | Startu
 export interface Startup {
   readonly type: 'startup';
   readonly database: string;
-  /** What the client wants to be set for its session, such as `search_path`. */
+  /** The session settings that the client asks for, such as `search_path`. */
   readonly settings: ReadonlyMap<string, string>;
 }
 
-const requests: Readonly<Record<number, 'tls' | 'gss' | 'cancel'>> = {
+/** The codes that stand in place of the protocol version in a CancelRequest, SSLRequest or GSSENCRequest. */
+const requestCodes: Readonly<Record<number, 'tls' | 'gss' | 'cancel'>> = {
   80877102: 'cancel',
   80877103: 'tls',
   80877104: 'gss',
@@ -20,26 +21,33 @@ const protocolMajor = 3;
 const notSetting = /^(user|database|options|replication|client_encoding|_pq_\..*)$/;
 
 /** Returns undefined if the bytes are of another protocol. */
-export function readOpening(bytes: Buffer): StartupPacket | undefined {
-  if (bytes.length < 8 || bytes.readUInt32BE(0) !== bytes.length) return undefined;
-  const type = requests[bytes.readUInt32BE(4)];
+export function readStartupPacket(bytes: Buffer): StartupPacket | undefined {
+  const isWholePacket = bytes.length >= 8 && bytes.readUInt32BE(0) === bytes.length;
+  if (!isWholePacket) return undefined;
+
+  const type = requestCodes[bytes.readUInt32BE(4)];
   if (type !== undefined) return { type };
   if (bytes.readUInt16BE(4) !== protocolMajor) return undefined;
 
   const given = new Map<string, string>();
-  const strings = stringsOf(bytes, 8);
-  for (let index = 0; strings[index]; index += 2) given.set(strings[index] ?? '', strings[index + 1] ?? '');
+  const strings = messageStringsOf(bytes, 8);
+  for (let index = 0; strings[index]; index += 2) {
+    const name = strings[index] ?? '';
+    const value = strings[index + 1] ?? '';
+    given.set(name, value);
+  }
 
   const options = (given.get('options') ?? '').matchAll(/(?:-c ?|--)([\w.-]+)=((?:\\.|\S)*)/g);
   for (const [, name = '', value = ''] of options) {
     given.set(name.replaceAll('-', '_'), value.replaceAll(/\\(.)/g, '$1'));
   }
+
   const settings = new Map([...given].filter(([name]) => !notSetting.test(name)));
   return { type: 'startup', database: given.get('database') ?? '', settings };
 }
 
-/** Accepts any user without a password. */
-export function greeting(parameters: ReadonlyMap<string, string>): Buffer {
+/** The server's response to a startup packet. It accepts any user without a password. */
+export function startupResponse(parameters: ReadonlyMap<string, string>): Buffer {
   return Buffer.concat([
     message(fromServer.authentication, Buffer.alloc(4)),
     ...[...parameters].map(([name, value]) => message(fromServer.parameterStatus, `${name}\0${value}\0`)),

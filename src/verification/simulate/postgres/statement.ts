@@ -1,18 +1,18 @@
 import { LeftSimulation } from '../../virtual-node/index.ts';
-import { commandOf, type SqlCommand } from './command.ts';
+import { analyzeSql, type SqlCommand } from './command.ts';
 import {
   fromClient,
   fromServer,
   type Message,
   MessageReader,
-  mapText,
+  mapSqlText,
   message,
-  stringsOf,
-  typeOf,
+  messageStringsOf,
+  messageTypeOf,
 } from './wire.ts';
 
 /** A command that a statement runs, and the message with its parameters. */
-export interface Execution {
+export interface CommandExecution {
   readonly command: SqlCommand;
   readonly bind?: Message;
 }
@@ -20,13 +20,13 @@ export interface Execution {
 /** The messages of a client up to the point where it waits for a response, rewritten for the server. */
 export interface Statement {
   readonly messages: readonly Message[];
-  readonly executions: readonly Execution[];
+  readonly executions: readonly CommandExecution[];
   readonly sql: string;
   readonly isControl: boolean;
   /** The prepared statements that it creates. */
   readonly names: readonly string[];
-  /** The type of the response to a message that the client did not send, and so must not get. */
-  readonly unasked: string | undefined;
+  /** If the simulation added a message, the type of the response to it, which the client must not get. */
+  readonly hiddenResponseType: string | undefined;
 }
 
 /** Groups the messages of one connection into statements. */
@@ -37,38 +37,41 @@ export class StatementReader {
   readonly #prepared = new Map<string, SqlCommand>();
   #unnamedParse: Message | undefined;
   #messages: Message[] = [];
-  #executions: Execution[] = [];
+  #executions: CommandExecution[] = [];
   #names: string[] = [];
-  #unasked: string | undefined;
+  #hiddenResponseType: string | undefined;
 
   constructor(confine: (sql: string) => string) {
     this.#confine = confine;
   }
 
-  /** Throws `LeftSimulation` for what lockstep cannot carry. */
+  /** Throws `LeftSimulation` for what the simulation does not support: cursors and COPY FROM STDIN. */
   read(bytes: Buffer): Statement[] {
     const statements: Statement[] = [];
     const messages = this.#reader.read(bytes);
+
     for (const each of messages) {
-      const type = typeOf(each);
+      const type = messageTypeOf(each);
       if (type === fromClient.terminate) this.hasTerminated = true;
       else if (type !== fromClient.flush) this.#add(each);
 
       const waitsAtFlush =
         type === fromClient.flush && each === messages.at(-1) && this.#messages.length > 0;
       if (waitsAtFlush) this.#endDescription();
-      if (waitsAtFlush || type === fromClient.sync || type === fromClient.query)
-        statements.push(this.#take());
+
+      const awaitsResponse = waitsAtFlush || type === fromClient.sync || type === fromClient.query;
+      if (awaitsResponse) statements.push(this.#take());
     }
     return statements;
   }
 
   #add(given: Message): void {
-    const type = typeOf(given);
-    const name = type === fromClient.parse ? stringsOf(given)[0] : undefined;
-    const rewritten = mapText(given, (sql) => {
-      const command = commandOf(this.#confine(sql));
+    const type = messageTypeOf(given);
+    const name = type === fromClient.parse ? messageStringsOf(given)[0] : undefined;
+    const rewritten = mapSqlText(given, (sql) => {
+      const command = analyzeSql(this.#confine(sql));
       if (command.copiesFromClient) throw new LeftSimulation('used COPY FROM STDIN', 'use INSERT');
+
       if (name === undefined) this.#executions.push({ command });
       else this.#prepared.set(name, command);
       return command.rewritten;
@@ -81,15 +84,17 @@ export class StatementReader {
   }
 
   #bind(bind: Message): void {
-    const [, name = ''] = stringsOf(bind);
+    const [, name = ''] = messageStringsOf(bind);
     const command = this.#prepared.get(name);
     if (command !== undefined) this.#executions.push({ command, bind });
 
-    // The simulation's own queries have destroyed an unnamed statement that was parsed earlier.
+    // Any Query message destroys the unnamed prepared statement, and the simulation sends such messages
+    // between the client's. So an unnamed statement that was parsed earlier is parsed again.
     const parse = this.#unnamedParse;
     if (name !== '' || parse === undefined || this.#messages.includes(parse)) return;
+
     this.#messages.unshift(parse);
-    this.#unasked = fromServer.parseComplete;
+    this.#hiddenResponseType = fromServer.parseComplete;
   }
 
   /** A client may ask for the types of a statement's parameters before it runs it, as postgres.js does. */
@@ -101,8 +106,9 @@ export class StatementReader {
         'read the rows in pages',
       );
     }
+
     this.#messages.push(message(fromClient.sync));
-    this.#unasked = fromServer.ready;
+    this.#hiddenResponseType = fromServer.ready;
   }
 
   #take(): Statement {
@@ -113,12 +119,13 @@ export class StatementReader {
       sql: executions.at(-1)?.command.sql ?? '',
       isControl: executions.some(({ command }) => command.isControl),
       names: this.#names,
-      unasked: this.#unasked,
+      hiddenResponseType: this.#hiddenResponseType,
     };
+
     this.#messages = [];
     this.#executions = [];
     this.#names = [];
-    this.#unasked = undefined;
+    this.#hiddenResponseType = undefined;
     return statement;
   }
 }

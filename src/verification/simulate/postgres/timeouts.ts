@@ -3,7 +3,7 @@ export type TimeoutName = 'statement_timeout' | 'lock_timeout' | 'idle_in_transa
 export interface TimeoutChange {
   readonly name: TimeoutName;
   readonly ms: number;
-  /** It lasts until the end of the transaction. */
+  /** Whether it comes from `SET LOCAL`, and so lasts until the end of the transaction. */
   readonly isLocal: boolean;
 }
 
@@ -19,12 +19,13 @@ export function timeoutMsOf(text: string): number {
 }
 
 /** The timeouts of one session. They run on virtual time, so the server does not know them. */
-export class Timeouts {
+export class SessionTimeouts {
   readonly #ofSession = new Map<TimeoutName, number>();
   readonly #ofTransaction = new Map<TimeoutName, number>();
 
   set({ name, ms, isLocal }: TimeoutChange): void {
-    (isLocal ? this.#ofTransaction : this.#ofSession).set(name, ms);
+    const timeouts = isLocal ? this.#ofTransaction : this.#ofSession;
+    timeouts.set(name, ms);
   }
 
   /** Returns 0 for a timeout that is off. */

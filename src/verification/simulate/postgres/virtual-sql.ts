@@ -1,12 +1,19 @@
 import { mapSql } from '../../../storage/database/engines/index.ts';
 import { virtualEpochMs } from '../../virtual-node/index.ts';
-import { dataRow, fromServer, headerLength, type Message, typeOf, valuesAt } from './wire.ts';
+import {
+  dataRow,
+  fromServer,
+  type Message,
+  messageHeaderLength,
+  messageTypeOf,
+  readColumnValues,
+} from './wire.ts';
 
 // Calls for the time and for UUIDs are redirected to functions of the same name in this schema. Every
 // statement is rewritten, migrations too, so that covers column defaults, views and triggers.
 const schema = 'holdfast_sim';
 
-/** Migrations run at this time, before the first start. */
+/** The virtual time that migrations see, in seconds: two minutes before the simulation starts. */
 const migratedS = virtualEpochMs / 1_000 - 120;
 
 const timeIn = (setting: string): string =>
@@ -19,7 +26,7 @@ const timeHex = `lpad(to_hex((extract(epoch FROM ${statementTime}) * 1000)::bigi
 const uuidOf = (hex: string, version: number): string =>
   `overlay(overlay(${hex} PLACING '${version}' FROM 13) PLACING '8' FROM 17)`;
 
-/** The type and the value of each function without arguments. */
+/** The return type and the SQL body of each replaced function. None of them takes arguments. */
 const functions = {
   now: ['timestamptz', transactionTime],
   transaction_timestamp: ['timestamptz', transactionTime],
@@ -33,7 +40,7 @@ const functions = {
   uuidv7: ['uuid', uuidOf(`overlay(${randomHex} PLACING ${timeHex} FROM 1)`, 7)],
 } as const;
 
-/** The type of each keyword, which may be followed by a precision. */
+/** The type of each SQL keyword for the current time. The keyword may be followed by a precision. */
 const keywords = {
   current_timestamp: 'timestamptz',
   current_time: 'timetz',
@@ -69,7 +76,7 @@ export function clockSql(wallMs: number, startsTransaction: boolean): string {
 const functionNames = Object.keys(functions).join('|');
 const keywordNames = Object.keys(keywords).join('|');
 const mentioned = new RegExp(`${functionNames}|${keywordNames}`, 'i');
-/** The name is not part of another, and is not being defined. */
+/** Matches before a name that is being used: one that is neither part of another name nor being defined. */
 const used = String.raw`\b(?<![.$]|\b(?:function|exists|as)\s+)`;
 const functionCall = new RegExp(
   String.raw`${used}(?:(?:pg_catalog|public|extensions)\.)?(${functionNames})\s*\(\s*\)`,
@@ -78,7 +85,7 @@ const functionCall = new RegExp(
 const keywordUse = new RegExp(String.raw`${used}(${keywordNames})\b(?:\s*\(\s*(\d)\s*\))?`, 'gi');
 const beforeBody = /\b(as|do|do\s+language\s+\w+)\s*$/i;
 
-/** Puts a statement on virtual time and seeded UUIDs. Strings are left alone, except function bodies. */
+/** Rewrites SQL to use virtual time and seeded UUIDs. Strings are left alone, except function bodies. */
 export function virtualSql(sql: string): string {
   if (!mentioned.test(sql)) return sql;
 
@@ -89,20 +96,25 @@ export function virtualSql(sql: string): string {
       .replace(functionCall, `${schema}.$1()`)
       .replace(keywordUse, (_, name, precision = '') => `${schema}."${name.toLowerCase()}"(${precision})`);
   };
+
   const onQuoted = (text: string): string => {
     const tag = /^\$\w*\$/.exec(text)?.[0];
     if (tag === undefined || !beforeBody.test(lastCode)) return text;
     return tag + virtualSql(text.slice(tag.length, -tag.length)) + tag;
   };
+
   return mapSql(sql.replaceAll(nowText.real, nowText.virtual), onCode, onQuoted);
 }
 
 const virtualKeyword = new RegExp(String.raw`${schema}\."(\w+)"(?:\(\))?`, 'g');
 const virtualFunction = new RegExp(String.raw`${schema}\.(?=\w+\(\))`, 'g');
 
-/** Shows definitions from the catalog as they were written, because an ORM compares them with its models. */
+/**
+ * Undoes the rewriting in rows from the catalog, such as column defaults, because an ORM compares those
+ * definitions with its models.
+ */
 export function withRealSql(response: Message): Message {
-  if (typeOf(response) !== fromServer.dataRow || !response.includes(`${schema}.`)) return response;
+  if (messageTypeOf(response) !== fromServer.dataRow || !response.includes(`${schema}.`)) return response;
 
   const restore = (value: Buffer): Buffer => {
     const text = value
@@ -112,5 +124,5 @@ export function withRealSql(response: Message): Message {
       .replace(virtualFunction, '');
     return Buffer.from(text, 'latin1');
   };
-  return dataRow(valuesAt(response, headerLength).map((value) => value && restore(value)));
+  return dataRow(readColumnValues(response, messageHeaderLength).map((value) => value && restore(value)));
 }

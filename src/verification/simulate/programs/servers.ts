@@ -1,6 +1,6 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { LeftSimulation } from '../../virtual-node/index.ts';
-import type { Lockstep } from '../postgres/lockstep.ts';
+import type { LockstepPostgres } from '../postgres/lockstep.ts';
 import type { Plan, StartedServer } from '../programs.ts';
 import { SimulatedRedis } from '../redis/server.ts';
 import { RedisStore } from '../redis/store.ts';
@@ -29,7 +29,7 @@ export class Servers {
   readonly #plan: Plan;
   #privatePostgres: StartedServer | undefined;
   #privateRedis: StartedServer | undefined;
-  #postgres: Lockstep | undefined;
+  #postgres: LockstepPostgres | undefined;
   #redis: SimulatedRedis | undefined;
 
   constructor(plan: Plan) {
@@ -48,9 +48,9 @@ export class Servers {
       throw new HoldfastError('failed_precondition', `The program needs a database: ${getPostgres}.`);
     }
 
-    const { Lockstep } = await import('../postgres/lockstep.ts');
+    const { LockstepPostgres } = await import('../postgres/lockstep.ts');
     const { createSchema } = await import('./migration/schema.ts');
-    this.#postgres = await Lockstep.open(url, needsPrivate);
+    this.#postgres = await LockstepPostgres.open(url, needsPrivate);
     for (const schema of schemas) await createSchema(this.#postgres, schema);
   }
 

@@ -5,7 +5,7 @@ import {
   type Listener,
   type VirtualProcess,
 } from '../../virtual-node/index.ts';
-import { readOpening } from '../postgres/startup.ts';
+import { readStartupPacket } from '../postgres/startup.ts';
 import { startsRedis } from '../redis/wire.ts';
 import { infrastructure } from '../traffic.ts';
 import type { World } from '../world.ts';
@@ -62,7 +62,7 @@ function detect(endpoint: Endpoint, done: (protocol: Protocol | undefined) => vo
   let hasSpoken = false;
   const data = (bytes: Buffer): boolean => {
     hasSpoken = true;
-    const protocol = readOpening(bytes) ? 'postgres' : startsRedis(bytes) ? 'redis' : undefined;
+    const protocol = readStartupPacket(bytes) ? 'postgres' : startsRedis(bytes) ? 'redis' : undefined;
     if (protocol !== undefined) endpoint.unshift(bytes);
     done(protocol);
     return true;

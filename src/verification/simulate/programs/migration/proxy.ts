@@ -2,23 +2,23 @@ import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { describeError, HoldfastError } from '../../../../foundation/std/index.ts';
 import { confineSql } from '../../postgres/confinement.ts';
-import type { Lockstep } from '../../postgres/lockstep.ts';
-import { greeting, readOpening, type Startup, sessionSql } from '../../postgres/startup.ts';
+import type { LockstepPostgres } from '../../postgres/lockstep.ts';
+import { readStartupPacket, type Startup, sessionSql, startupResponse } from '../../postgres/startup.ts';
 import { virtualSql, withRealSql } from '../../postgres/virtual-sql.ts';
-import { fatalError, MessageReader, mapText } from '../../postgres/wire.ts';
+import { fatalError, MessageReader, mapSqlText } from '../../postgres/wire.ts';
 
 const insufficientPrivilege = '42501';
 
 /** A real server for a migration command. Every client gets the same database, whichever it names. */
 export class MigrationProxy {
-  readonly #postgres: Lockstep;
+  readonly #postgres: LockstepPostgres;
   readonly #database: string;
   readonly #server = createServer((client) => void this.#serve(client));
   readonly #sockets: Socket[] = [];
   #sessionCount = 0;
   #refusal: HoldfastError | undefined;
 
-  constructor(postgres: Lockstep, database: string) {
+  constructor(postgres: LockstepPostgres, database: string) {
     this.#postgres = postgres;
     this.#database = database;
   }
@@ -45,10 +45,10 @@ export class MigrationProxy {
     try {
       for await (const bytes of client.iterator({ destroyOnReturn: false })) {
         if (server !== undefined) {
-          server.write(Buffer.concat(reader.read(bytes).map((each) => mapText(each, rewrite))));
+          server.write(Buffer.concat(reader.read(bytes).map((each) => mapSqlText(each, rewrite))));
           continue;
         }
-        const opening = readOpening(bytes);
+        const opening = readStartupPacket(bytes);
         if (opening?.type === 'startup') server = await this.#connect(client, opening);
         else if (opening?.type === 'tls' || opening?.type === 'gss') client.write('N');
         else break;
@@ -73,7 +73,7 @@ export class MigrationProxy {
     this.#sockets.push(server);
     server.on('data', (bytes: Buffer) => client.write(Buffer.concat(reader.read(bytes).map(withRealSql))));
     server.on('close', () => client.end());
-    client.write(greeting(databases.parameters));
+    client.write(startupResponse(databases.parameters));
     return server;
   }
 }

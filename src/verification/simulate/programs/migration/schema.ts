@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { statementsOf } from '../../../../storage/database/engines/index.ts';
 import type { Environment } from '../../../virtual-node/index.ts';
 import { confineSql } from '../../postgres/confinement.ts';
-import type { Lockstep } from '../../postgres/lockstep.ts';
+import type { LockstepPostgres } from '../../postgres/lockstep.ts';
 import { sessionSql } from '../../postgres/startup.ts';
 import { virtualSql } from '../../postgres/virtual-sql.ts';
 import { errorField, message, query } from '../../postgres/wire.ts';
@@ -32,7 +32,7 @@ const downSection =
 const copyData = 'd';
 const copyDone = 'c';
 
-export async function createSchema(postgres: Lockstep, source: SchemaSource): Promise<void> {
+export async function createSchema(postgres: LockstepPostgres, source: SchemaSource): Promise<void> {
   const { database, sqlFile, command, workingFolder, env } = source;
   if (sqlFile !== undefined) await applyFile(postgres, database, sqlFile);
   if (command === undefined) return;
@@ -50,7 +50,7 @@ export async function createSchema(postgres: Lockstep, source: SchemaSource): Pr
 }
 
 /** Runs one statement at a time, as psql does, because some cannot be part of a transaction. */
-async function applyFile(postgres: Lockstep, database: string, file: string): Promise<void> {
+async function applyFile(postgres: LockstepPostgres, database: string, file: string): Promise<void> {
   const rows: string[] = [];
   const text = readInputFile(file)
     .replace(copyBlock, (_, statement, data) => {
