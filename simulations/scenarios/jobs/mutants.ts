@@ -11,8 +11,8 @@ export const mutants: readonly Mutant[] = [
     name: 'no-fencing',
     bug: 'a handle commits although its job is gone',
     file: 'worker/transactions.ts',
-    from: 'if ((await completeJobs(store, query, owner, ids)) < ids.length) throw new LeaseLost();',
-    to: 'await completeJobs(store, query, owner, ids);',
+    from: 'if (completedCount < ids.length) throw new LeaseLost();',
+    to: '',
     foundBy: /Exactly once|Each due time once/,
   },
   {
@@ -34,8 +34,8 @@ export const mutants: readonly Mutant[] = [
   {
     name: 'early-start',
     bug: 'a delayed job is stored as due',
-    file: 'enqueue.ts',
-    from: 'due: Math.ceil(dueMs)',
+    file: 'enqueue-arguments.ts',
+    from: 'due: isDelayed ? Math.ceil(dueMs) : created',
     to: 'due: created',
     foundBy: /Not early/,
   },

@@ -16,13 +16,18 @@ export function dueTimesOf(
   { cron = '', timeZone = 'UTC', everyMs }: ScheduleTiming,
   nowMs: number,
 ): DueTimes {
-  if (everyMs !== undefined)
-    return { text: `every ${everyMs} ms`, after: (atMs) => (Math.floor(atMs / everyMs) + 1) * everyMs };
+  if (everyMs !== undefined) {
+    const after = (atMs: number): number => (Math.floor(atMs / everyMs) + 1) * everyMs;
+    return { text: `every ${everyMs} ms`, after };
+  }
+
   try {
-    // The library would take a date for a single run.
+    // Croner would read a text with a colon as the date of a single run.
     if (cron.includes(':')) throw new Error('It must have five or six fields.');
     refuseOtherDialects(cron);
+    // This throws for an unknown time zone.
     new Intl.DateTimeFormat('en', { timeZone }).format(nowMs);
+
     const parsed = new Cron(cron, {
       timezone: timeZone,
       mode: '5-or-6-parts',
@@ -31,6 +36,7 @@ export function dueTimesOf(
     });
     const after = (atMs: number): number => parsed.nextRun(new Date(atMs))?.getTime() ?? Infinity;
     if (after(nowMs) === Infinity) throw new Error('It is never due.');
+
     return { text: `${cron} (${timeZone})`, after };
   } catch (error) {
     return refuse(`The schedule ${name} cannot use "${cron}" in ${timeZone}: ${describeError(error)}`);
@@ -57,7 +63,8 @@ function refuseOtherDialects(cron: string): void {
 }
 
 /**
- * The last due time from `firstMs`, itself a due time, up to `endMs`. It bisects, as there may be millions.
+ * The last due time between `firstMs`, itself a due time, and `endMs`. It uses binary search, because there
+ * may be millions of due times in between.
  */
 export function lastDueTime(times: DueTimes, firstMs: number, endMs: number): number {
   let last = firstMs;

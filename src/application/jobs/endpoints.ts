@@ -7,13 +7,13 @@ import { limits } from './limits.ts';
 import type { QueuePlan } from './options.ts';
 import type { JobRow } from './schema.ts';
 import { findJob, listJobs, queueStatus } from './status.ts';
-import type { Store } from './store.ts';
+import type { JobStore } from './store.ts';
 import { type JobsStatus, jobsPath } from './wire.ts';
 import { restoreDeduplicationKeys } from './worker/outcomes.ts';
 
 interface Parts {
   readonly plans: readonly QueuePlan[];
-  readonly store: Store;
+  readonly store: JobStore;
   readonly enqueuer: Enqueuer;
   readonly context: ServiceContext;
   poll(): void;
@@ -24,10 +24,14 @@ type Body = Readonly<Record<string, unknown>>;
 /** The endpoints that `holdfast jobs`, the console and the test helper use. */
 export function jobEndpoints(parts: Parts): Endpoint[] {
   const { store, context } = parts;
+
   const internal = (method: string, path: string, handle: (body: Body) => Promise<unknown>): Endpoint => ({
-    ...{ method, path: jobsPath + path, isInternal: true },
+    method,
+    path: jobsPath + path,
+    isInternal: true,
     handle: async ({ body }) => ({ status: 200, body: await handle(Object(body)) }),
   });
+
   const action = (name: string, act: (parts: Parts, body: Body) => Promise<object>): Endpoint =>
     internal('POST', `/${name}`, async (body) => {
       const result = await act(parts, body);
@@ -35,6 +39,7 @@ export function jobEndpoints(parts: Parts): Endpoint[] {
       parts.poll();
       return result;
     });
+
   return [
     internal('GET', '', () => status(parts)),
     internal('POST', '/list', (body) => listJobs(store, queueIn(parts, body), nowMsOf(parts))),
@@ -55,9 +60,11 @@ async function status(parts: Parts): Promise<JobsStatus> {
   const { store, plans } = parts;
   const nowMs = nowMsOf(parts);
   const queues = await queueStatus(store, plans, nowMs);
+
   const lists = queues
     .filter(({ dead }) => dead > 0)
     .map(({ name }) => listJobs(store, name, nowMs, ['dead']));
+
   const deadLetters = (await Promise.all(lists)).flat().sort((a, b) => (a.id < b.id ? -1 : 1));
   return { queues, deadLetters: deadLetters.slice(0, limits.listLengthMax) };
 }
@@ -80,7 +87,7 @@ const retry = (parts: Parts, body: Body): Promise<object> =>
 const cancel = (parts: Parts, body: Body): Promise<object> =>
   change(parts, body, { statement: 'DELETE FROM holdfast_jobs', condition: '' });
 
-/** The id `all` stands for the dead letters, of one queue if the body has `name`. */
+/** Changes the job with the body's id. The id `all` selects the dead letters, of the queue `name` if set. */
 async function change(
   parts: Parts,
   body: Body,
@@ -88,20 +95,23 @@ async function change(
 ): Promise<object> {
   const { store } = parts;
   const id = textIn(body, 'id');
-  const values = {
-    id,
-    name: body.name === undefined ? undefined : queueIn(parts, body),
-    nowMs: nowMsOf(parts),
-  };
-  const dead = `SELECT ${store.place} FROM holdfast_jobs WHERE service = :service AND state = 'dead'
-    ${values.name === undefined ? '' : 'AND name = :name'} LIMIT ${10 * limits.batchMax} ${store.skipLocked}`;
-  const chosen = id === 'all' ? store.atPlaces(dead) : `id = :id AND service = :service ${how.condition}`;
-  const { length } = await store.transaction(async (query) => {
+  const name = body.name === undefined ? undefined : queueIn(parts, body);
+  const values = { id, name, nowMs: nowMsOf(parts) };
+
+  const inQueue = name === undefined ? '' : 'AND name = :name';
+  const dead = `SELECT ${store.rowLocation} FROM holdfast_jobs WHERE service = :service AND state = 'dead'
+    ${inQueue} LIMIT ${10 * limits.batchMax} ${store.skipLocked}`;
+  const chosen =
+    id === 'all' ? store.atRowLocations(dead) : `id = :id AND service = :service ${how.condition}`;
+
+  const changed = await store.transaction(async (query) => {
     const jobs = await query<JobRow>(`${how.statement} WHERE ${chosen} RETURNING id, key`, values);
     await restoreDeduplicationKeys(store, query, jobs);
     return jobs;
   });
-  if (length > 0 || id === 'all') return { count: length };
+  if (changed.length > 0 || id === 'all') return { count: changed.length };
+
+  // This throws `not_found` if the job does not exist.
   await show(parts, body);
   throw new HoldfastError('aborted', `The job ${id} is already due or running.`);
 }
@@ -112,12 +122,18 @@ async function run(parts: Parts, body: Body): Promise<object> {
   const plan = plans.find((each) => each.name === name || each.currentName === name);
   if (plan === undefined)
     throw new HoldfastError('not_found', `${context.name} has no job or schedule ${name}.`);
-  if (plan.type === undefined)
-    return { id: (await enqueuer.addRuns(store.query, plan.name, [nowMsOf(parts)]))[0] };
+
+  if (plan.type === undefined) {
+    const [id] = await enqueuer.addRuns(store.query, plan.name, [nowMsOf(parts)]);
+    return { id };
+  }
+
   const { problems } = await validateJson(plan.type.payload, body.payload);
   if (problems !== undefined)
     refuse(`The payload does not match the schema: ${describeProblems(problems)}`);
-  return { id: (await enqueuer.add(plan.type, [body.payload]))[0] };
+
+  const [id] = await enqueuer.add(plan.type, [body.payload]);
+  return { id };
 }
 
 function textIn(body: Body, field: string): string {

@@ -2,5 +2,5 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 
 export { refuseDefinition as refuse } from '../background/index.ts';
 
-/** The error for a mistake in a call by the program. The client is not at fault and sees no details. */
+/** The error for a service that misuses the jobs API. It is `internal`, so HTTP clients see no details. */
 export const usageError = (text: string): HoldfastError => new HoldfastError('internal', text);

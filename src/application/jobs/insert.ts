@@ -1,56 +1,76 @@
 import { limits } from './limits.ts';
 import type { JobRow } from './schema.ts';
-import type { Query, Store } from './store.ts';
+import type { JobStore, RunSql } from './store.ts';
 
-const shared = ['name', 'state', 'rank', 'due', 'key', 'trace', 'created'] as const;
-const own = ['id', 'grp', 'payload'] as const;
-const numbers: readonly string[] = ['rank', 'due', 'created'];
-export const insertedColumns = [...shared, ...own];
+const sharedColumns = ['name', 'state', 'rank', 'due', 'key', 'trace', 'created'] as const;
+const ownColumns = ['id', 'grp', 'payload'] as const;
+const numericColumns: readonly string[] = ['rank', 'due', 'created'];
+export const insertedJobColumns = [...sharedColumns, ...ownColumns];
 
-/** What the jobs of one call have in common. */
-export type EnqueueSettings = Pick<JobRow, (typeof shared)[number]>;
-export type NewJob = Pick<JobRow, (typeof own)[number]> & { readonly terms: EnqueueSettings };
+/** The columns that all jobs of one `enqueue` or `enqueueAll` call have in common. */
+export type EnqueueSettings = Pick<JobRow, (typeof sharedColumns)[number]>;
+export type NewJob = Pick<JobRow, (typeof ownColumns)[number]> & { readonly settings: EnqueueSettings };
 
-/** Splits jobs into the portions of one statement each. */
+type ColumnValues = (string | number | null)[];
+
+/** Splits jobs into batches that each fit in one INSERT. */
 export function insertBatchesOf(jobs: readonly NewJob[]): NewJob[][] {
-  const portions: NewJob[][] = [];
+  const batches: NewJob[][] = [];
   let start = 0;
-  let length = 0;
+  let payloadLength = 0;
+
   for (let end = 1; end <= jobs.length; end++) {
-    length += (jobs[end - 1] as NewJob).payload.length;
-    if (end < jobs.length && end - start < limits.batchMax && length < limits.batchLengthMax) continue;
-    portions.push(jobs.slice(start, end));
+    payloadLength += (jobs[end - 1] as NewJob).payload.length;
+    const hasRoom = end - start < limits.batchMax && payloadLength < limits.batchLengthMax;
+    if (hasRoom && end < jobs.length) continue;
+
+    batches.push(jobs.slice(start, end));
     start = end;
-    length = 0;
+    payloadLength = 0;
   }
-  return portions;
+  return batches;
 }
 
-/** A column that is the same in all rows is one parameter. The others travel as JSON arrays. */
-export function insert(
-  { isSqlite }: Store,
-  query: Query,
+/** Inserts in one statement. A column that is equal in all rows is one parameter, any other a JSON array. */
+export function insertJobs(
+  { isSqlite }: JobStore,
+  query: RunSql,
   jobs: readonly NewJob[],
   clauses = '',
 ): Promise<{ id: string }[]> {
-  const lists = [
-    ...shared.map((column) => jobs.map(({ terms }) => terms[column])),
-    ...own.map((column) => jobs.map((job) => job[column])),
+  const lists: ColumnValues[] = [
+    ...sharedColumns.map((column) => jobs.map(({ settings }) => settings[column])),
+    ...ownColumns.map((column) => jobs.map((job) => job[column])),
   ];
+
   const values: Record<string, unknown> = {};
-  const varying: (typeof lists)[number][] = [];
-  const selected = insertedColumns.map((column, index) => {
-    const list = lists[index] as (typeof lists)[number];
-    const isSame = list.every((value) => value === list[0]);
-    const position = isSame ? undefined : varying.push(list) - 1;
-    if (isSqlite && !isSame) return `value ->> ${position}`;
-    values[column] = isSame ? list[0] : JSON.stringify(list);
-    const source = isSame ? `:${column}` : `json_array_elements_text(:${column})`;
-    return `CAST(${source} AS ${numbers.includes(column) ? 'BIGINT' : 'TEXT'})`;
+  const varying: ColumnValues[] = [];
+  const selected = insertedJobColumns.map((column, index) => {
+    const list = lists[index] as ColumnValues;
+    const type = numericColumns.includes(column) ? 'BIGINT' : 'TEXT';
+
+    const isConstant = list.every((value) => value === list[0]);
+    if (isConstant) {
+      values[column] = list[0];
+      return `CAST(:${column} AS ${type})`;
+    }
+
+    if (isSqlite) {
+      varying.push(list);
+      return `value ->> ${varying.length - 1}`;
+    }
+
+    values[column] = JSON.stringify(list);
+    return `CAST(json_array_elements_text(:${column}) AS ${type})`;
   });
-  if (isSqlite) values.rows = JSON.stringify(jobs.map((_, n) => varying.map((list) => list[n])));
+
+  if (isSqlite) {
+    const rows = jobs.map((_, row) => varying.map((list) => list[row]));
+    values.rows = JSON.stringify(rows);
+  }
+
   return query(
-    `INSERT INTO holdfast_jobs (service, ${insertedColumns.join()}) SELECT :service, ${selected.join()}
+    `INSERT INTO holdfast_jobs (service, ${insertedJobColumns.join()}) SELECT :service, ${selected.join()}
       ${isSqlite ? 'FROM json_each(:rows) WHERE true' : ''} ${clauses}`,
     values,
   );

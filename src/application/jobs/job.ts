@@ -8,8 +8,8 @@ export interface JobType<Name extends string = string, Payload extends Schema = 
   readonly formerName?: string | undefined;
 }
 
-/** The name of a job's queue in the tables. */
-export const storedNameOf = ({ name, formerName }: JobType): string => formerName ?? name;
+/** The name under which a job type is stored in the database. A renamed type keeps its former name there. */
+export const storedJobNameOf = ({ name, formerName }: JobType): string => formerName ?? name;
 
 interface Attempted {
   /** Unique, and the same at every attempt: use it as the idempotency key of other effects. */
@@ -31,7 +31,7 @@ export interface ScheduledRun extends Attempted {
   readonly dueAtMs: number;
 }
 
-export function checkName(name: string): void {
+export function checkJobName(name: string): void {
   if (typeof name !== 'string' || !/^\w[\w.-]{0,99}$/.test(name))
     refuse(`The name of a job or a schedule must be letters, digits, dots and dashes, not "${name}".`);
 }
@@ -54,10 +54,13 @@ export function defineJob<const Name extends string, Payload extends Schema>(
   } = {},
 ): JobType<Name, Payload> {
   const { group, formerName } = options;
-  checkName(name);
-  checkName(formerName ?? name);
+  checkJobName(name);
+  checkJobName(formerName ?? name);
+
   const hasInvalidGroup = group !== undefined && typeof group !== 'function';
   if (!isSchema(payload) || hasInvalidGroup)
     refuse(`${name} needs a Standard Schema for its payload, and optionally a function for its group.`);
-  return { name, payload, group, ...(formerName !== undefined && { formerName }) };
+
+  const type = { name, payload, group };
+  return formerName === undefined ? type : { ...type, formerName };
 }

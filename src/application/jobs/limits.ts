@@ -4,17 +4,18 @@ export const limits = {
   keyLengthMax: 255,
   priorityMax: 1_000_000,
   errorLengthMax: 1_000,
-  /** Rows in one statement, and the characters of payloads after which an insert ends. */
+  /** The most rows in one statement. */
   batchMax: 1_000,
+  /** An INSERT takes no further row once its payloads have this many characters. */
   batchLengthMax: 4 * 1024 * 1024,
-  /** Calls with up to this many jobs share a commit with others. */
+  /** Concurrent `enqueue` calls with up to this many jobs each are committed together. */
   sharedCommitMax: 200,
   /**
    * With at least this many outcomes, a queue without a shared concurrency limit stores them in parallel with
    * its next claim.
    */
   parallelOutcomesMin: 100,
-  /** Groups that one claim takes jobs from. */
+  /** The most groups that one claim takes jobs from. */
   claimedGroupsMax: 50,
 
   /** The defaults of a handler. 25 attempts take about 13 hours. */
@@ -27,11 +28,11 @@ export const limits = {
   /** The window of a rate is counted in this many slots. */
   rateSlots: 50,
 
-  /** How often an instance looks for work that no commit of its own has announced. */
+  /** How often an instance polls for jobs that other instances have enqueued. */
   pollMs: 500,
   /** The polling interval while no instance holds a lease. */
   idlePollMs: 1_000,
-  /** A poll that takes this long has met an outage of the database. */
+  /** A poll that takes this long is treated as a sign of a database outage. */
   outageMs: 2_000,
   heartbeatMs: 1_000,
   /** An instance aborts its attempts this long after it sent the last heartbeat that succeeded. */
@@ -60,11 +61,12 @@ export const limits = {
   /** Runs of one schedule that may wait to start. */
   backlogMax: 100,
 
+  /** How often the jobs are counted for the metrics. */
   metricsMs: 5_000,
-  /** While a count is large, the metrics are read less often. */
+  /** The interval instead of `metricsMs` while a queue holds `countLarge` jobs or more. */
   metricsLargeMs: 60_000,
   countLarge: 10_000,
-  /** Counting stops here. */
+  /** A count of jobs is capped at this, to bound the cost of its query. */
   countMax: 100_000,
   listLengthMax: 100,
 } as const;

@@ -6,8 +6,8 @@ import { limits } from './limits.ts';
 import { jobMetrics } from './metrics.ts';
 import { type AnyJobOptions, planQueues } from './options.ts';
 import { queueStatus } from './status.ts';
-import { Store } from './store.ts';
-import { Worker } from './worker/worker.ts';
+import { JobStore } from './store.ts';
+import { JobWorker } from './worker/worker.ts';
 
 export interface OpenedJobs {
   readonly endpoints: readonly Endpoint[];
@@ -16,25 +16,22 @@ export interface OpenedJobs {
   close(): Promise<void>;
 }
 
-export async function open(options: AnyJobOptions, scope: ServiceContext): Promise<OpenedJobs> {
+export async function openJobRuntime(options: AnyJobOptions, scope: ServiceContext): Promise<OpenedJobs> {
   const { database, host } = scope;
   const plans = planQueues(options);
-  const store = await Store.open(database, scope.name);
+  const store = await JobStore.open(database, scope.name);
 
-  const enqueuer = new Enqueuer(
-    store,
-    plans.flatMap(({ type }) => type ?? []),
-    host,
-  );
+  const types = plans.flatMap(({ type }) => type ?? []);
+  const enqueuer = new Enqueuer(store, types, host);
 
   const schedules = plans.some(({ timing }) => timing !== undefined)
-    ? new (await import('./schedules.ts')).Schedules(plans, store, enqueuer, scope)
+    ? new (await import('./schedules.ts')).ScheduleRunner(plans, store, enqueuer, scope)
     : undefined;
   for (const { name } of plans) await store.addQueue(store.query, name);
   await schedules?.adopt();
 
   const metrics = jobMetrics(scope);
-  const worker = new Worker(plans, { store, scope, metrics, schedules });
+  const worker = new JobWorker(plans, { store, scope, metrics, schedules });
   enqueuer.onCommit = (name, dueMs) => worker.added(name, dueMs);
   database.useJobTable(enqueuer);
 
@@ -42,8 +39,10 @@ export async function open(options: AnyJobOptions, scope: ServiceContext): Promi
     scope,
     { intervalMs: limits.metricsLargeMs, status: 'jobs not counted' },
     async () => {
-      // The database reports its own outages.
-      metrics.queues = await queueStatus(store, plans, Math.floor(host.clock.wallMs())).catch(() => []);
+      // A failure is not logged here, because the database module logs outages.
+      const nowMs = Math.floor(host.clock.wallMs());
+      metrics.queues = await queueStatus(store, plans, nowMs).catch(() => []);
+
       const isSmall = metrics.queues.every(
         ({ delayed, due, dead }) => delayed + due + dead < limits.countLarge,
       );

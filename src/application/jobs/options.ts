@@ -2,7 +2,7 @@ import { isSchema } from '../../foundation/schema/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
 import { checkHandler, checkWholeNumber, unknownOptions } from '../background/index.ts';
 import { refuse } from './errors.ts';
-import { checkName, type Job, type JobType, type ScheduledRun, storedNameOf } from './job.ts';
+import { checkJobName, type Job, type JobType, type ScheduledRun, storedJobNameOf } from './job.ts';
 import { limits } from './limits.ts';
 
 interface Abortable {
@@ -53,7 +53,7 @@ export interface ScheduleTiming {
   readonly timeZone?: string | undefined;
   /** The due times are the multiples of this since the Unix epoch. At least 100. */
   readonly everyMs?: number | undefined;
-  /** Which of the due times run that were missed during downtime. The default is `latest`. */
+  /** Which of the runs that were missed during downtime are made up. The default is `latest`. */
   readonly catchUp?: 'latest' | 'all' | 'none' | undefined;
   /** What a run does while an earlier one has not finished. The default is `wait`. */
   readonly overlap?: 'wait' | 'skip' | 'allow' | undefined;
@@ -79,7 +79,7 @@ export type AnyJobOptions = JobOptions<Record<string, JobType>, never>;
 /** A job type or a schedule with its defaults filled in. */
 export interface QueuePlan
   extends Pick<JobHandler<never, never>, 'concurrency' | 'groupConcurrency' | 'rate'> {
-  /** The name in the tables, which is the former one if there is one. */
+  /** The name stored in the database: `formerName` if the queue was renamed. */
   readonly name: string;
   readonly currentName: string;
   /** Exactly one of `type` and `timing` is set. */
@@ -117,6 +117,7 @@ export function planQueues({ jobs = {}, schedules = {} }: AnyJobOptions): QueueP
     ...Object.entries(jobs).map(([label, handler]) => planJob(label, handler)),
     ...Object.entries(schedules).map(([name, schedule]) => planSchedule(name, schedule)),
   ];
+
   const names = plans.flatMap(({ name, currentName }) => [...new Set([name, currentName])]);
   const twice = names.find((name, index) => names.indexOf(name) !== index);
   if (twice !== undefined) refuse(`Two jobs or schedules are named ${twice}: rename one.`);
@@ -126,24 +127,29 @@ export function planQueues({ jobs = {}, schedules = {} }: AnyJobOptions): QueueP
 function planJob(label: string, handler: JobHandler<JobType, never>): QueuePlan {
   const { on: type, concurrency, groupConcurrency, rate } = handler;
   if (!isSchema(type?.payload) || !('group' in type)) refuse(`The job ${label} needs "on" from defineJob.`);
+
   const { name } = type;
   if ('formerName' in handler)
     refuse(`formerName of ${name} belongs to its type: defineJob(name, schema, { formerName }).`);
+
   const work = planWork(name, handler, jobKeys);
   if (groupConcurrency !== undefined && type.group === undefined)
     refuse(`groupConcurrency of ${name} needs a group: defineJob(name, schema, { group }).`);
+
   for (const [what, value] of Object.entries({ concurrency, groupConcurrency }))
     if (value !== undefined) checkWholeNumber(`${what} of ${name}`, value, Number.MAX_SAFE_INTEGER);
   if (rate !== undefined) {
     checkWholeNumber(`rate.count of ${name}`, rate.count, Number.MAX_SAFE_INTEGER);
     checkWholeNumber(`rate.perMs of ${name}`, rate.perMs, limits.durationMsMax);
   }
-  const { instanceConcurrency = Math.min(concurrency ?? limits.instanceConcurrency, limits.batchMax) } =
-    handler;
+
+  const defaultConcurrency = Math.min(concurrency ?? limits.instanceConcurrency, limits.batchMax);
+  const { instanceConcurrency = defaultConcurrency } = handler;
   checkWholeNumber(`instanceConcurrency of ${name}`, instanceConcurrency, limits.batchMax);
+
   return {
     ...work,
-    name: storedNameOf(type),
+    name: storedJobNameOf(type),
     type,
     concurrency,
     groupConcurrency,
@@ -154,16 +160,21 @@ function planJob(label: string, handler: JobHandler<JobType, never>): QueuePlan 
 
 function planSchedule(name: string, schedule: Schedule<never>): QueuePlan {
   const { cron, timeZone, everyMs, catchUp = 'latest', overlap = 'wait', formerName = name } = schedule;
-  checkName(formerName);
+  checkJobName(formerName);
   const work = planWork(name, schedule, scheduleKeys);
-  if (everyMs === undefined ? typeof cron !== 'string' : (cron ?? timeZone) !== undefined)
+
+  const hasValidTiming =
+    everyMs === undefined ? typeof cron === 'string' : (cron ?? timeZone) === undefined;
+  if (!hasValidTiming)
     refuse(`The schedule ${name} needs either cron, with an optional timeZone, or everyMs.`);
   if (everyMs !== undefined)
     checkWholeNumber(`everyMs of ${name}`, everyMs, 100 * limits.durationMsMax, 100);
+
   if (!['latest', 'all', 'none'].includes(catchUp))
     refuse(`catchUp of ${name} must be "latest", "all" or "none", not "${catchUp}".`);
   if (!['wait', 'skip', 'allow'].includes(overlap))
     refuse(`overlap of ${name} must be "wait", "skip" or "allow", not "${overlap}".`);
+
   return {
     ...work,
     name: formerName,
@@ -174,7 +185,7 @@ function planSchedule(name: string, schedule: Schedule<never>): QueuePlan {
 }
 
 function planWork(name: string, work: Work<never, never, AnyTables>, keys: readonly string[]) {
-  checkName(name);
+  checkJobName(name);
   const [unknown] = unknownOptions(name, work, keys);
   if (unknown !== undefined) refuse(unknown);
   checkHandler(name, work);
@@ -186,8 +197,9 @@ function planWork(name: string, work: Work<never, never, AnyTables>, keys: reado
     attemptsMax = limits.attemptsMax,
     backoffMs,
     backoffMsMax,
+    timeoutMs = handle ? limits.handleTimeoutMs : limits.effectTimeoutMs,
   } = work;
-  const { timeoutMs = handle ? limits.handleTimeoutMs : limits.effectTimeoutMs } = work;
+
   if (attemptsMax !== Number.POSITIVE_INFINITY)
     checkWholeNumber(`attemptsMax of ${name}`, attemptsMax, 1_000_000);
   for (const [what, value] of Object.entries({ backoffMs, backoffMsMax, timeoutMs }))

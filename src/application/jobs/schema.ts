@@ -2,10 +2,10 @@ import type { Migrations } from '../../storage/database/index.ts';
 
 /** Services may share a database, so every row names its service. A job that has succeeded is deleted. */
 export interface JobRow {
-  /** Starts with the time of its creation, and is random otherwise, so that a restore cannot repeat it. */
+  /** The creation time followed by random digits, so that ids are not reused after a database restore. */
   readonly id: string;
   readonly name: string;
-  /** Each state has its own index, so that delayed jobs cost the due ones nothing. */
+  /** Each state has its own partial index, so that many delayed jobs do not slow the search for due ones. */
   readonly state: 'delayed' | 'ready' | 'suspect' | 'running' | 'dead';
   /** The group, or empty. */
   readonly grp: string;
@@ -14,7 +14,8 @@ export interface JobRow {
   readonly due: number;
   readonly key: string | null;
   /**
-   * Empty while the job waits with its key. Otherwise it is the job's id, so another job can take the key.
+   * The last column of the unique index on `key`. It is empty while the job waits, which reserves the key.
+   * From the first claim on it is the job's id, which frees the key for another job.
    */
   readonly slot: string;
   readonly payload: string;
@@ -23,18 +24,24 @@ export interface JobRow {
   /** `attempts` counts failed attempts, and `interruptions` the leases lost since the last of them. */
   readonly attempts: number;
   readonly interruptions: number;
-  /** The member that holds the lease while the job is running. */
+  /** While the job is running: the lease holder, as named in `holdfast_job_members`. */
   readonly owner: string | null;
-  /** 1 if its key was cancelled or replaced during the attempt, which is then its last. */
+  /** 1 if the job was cancelled or replaced while running. It is then not retried. */
   readonly cancelled: number;
   readonly error: string | null;
 }
 
-export function migrationsFor(isSqlite: boolean): Migrations {
+export function jobTableMigrations(isSqlite: boolean): Migrations {
   const text = isSqlite ? 'TEXT' : 'TEXT COLLATE "C"';
   const queue = `service ${text} NOT NULL, name ${text} NOT NULL`;
   const index = (state: JobRow['state'], columns: string): string =>
     `CREATE INDEX holdfast_jobs_${state} ON holdfast_jobs (service, ${columns}) WHERE state = '${state}'`;
+
+  // By default PostgreSQL vacuums a table when a fifth of its rows have changed, which is too rarely for a
+  // table with many delayed jobs.
+  const vacuumOften = `ALTER TABLE holdfast_jobs
+              SET (autovacuum_vacuum_scale_factor = 0.01, autovacuum_vacuum_threshold = 2000)`;
+
   return [
     [
       `CREATE TABLE holdfast_jobs (id ${text} NOT NULL PRIMARY KEY, ${queue}, state TEXT NOT NULL,
@@ -55,13 +62,7 @@ export function migrationsFor(isSqlite: boolean): Migrations {
         next BIGINT, PRIMARY KEY (service, name))`,
       `CREATE TABLE holdfast_job_members (service TEXT NOT NULL, member TEXT NOT NULL, beat BIGINT NOT NULL,
         PRIMARY KEY (service, member))`,
-      // By default a table is vacuumed when a fifth of it has changed, which counts the delayed jobs too.
-      ...(isSqlite
-        ? []
-        : [
-            `ALTER TABLE holdfast_jobs
-              SET (autovacuum_vacuum_scale_factor = 0.01, autovacuum_vacuum_threshold = 2000)`,
-          ]),
+      ...(isSqlite ? [] : [vacuumOften]),
     ],
     ['fired', 'contested'].map((column) => `ALTER TABLE holdfast_job_queues ADD COLUMN ${column} BIGINT`),
   ];

@@ -1,14 +1,14 @@
 import type { Host } from '../../foundation/host/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import type { ServiceContext, ServiceDefinition } from '../service/index.ts';
-import { type JobType, storedNameOf } from './job.ts';
+import { type JobType, storedJobNameOf } from './job.ts';
 import type { OpenedJobs } from './open.ts';
 import { type AnyJobOptions, type JobOptions, planQueues } from './options.ts';
 
 /** @internal Opens the jobs and schedules of a service without a server. Handlers get `scope`. */
 export async function openJobs(options: AnyJobOptions, scope: ServiceContext): Promise<OpenedJobs> {
-  // Contracts import this folder too, and should not load the database.
-  return (await import('./open.ts')).open(options, scope);
+  // The import is lazy because contract files import this folder too, and must not load the database code.
+  return (await import('./open.ts')).openJobRuntime(options, scope);
 }
 
 /** Adds jobs and schedules to a service made with `defineService`. `implement` takes the same options. */
@@ -18,14 +18,16 @@ export function withJobs<Ons, Tables = AnyTables>(
 ): ServiceDefinition {
   const options = given as AnyJobOptions;
   planQueues(options);
+
   return {
     ...definition,
-    // `holdfast diff` reads these.
+    // `holdfast diff` reads `jobs` and `schedules` from the definition.
     ...options,
     database: definition.database ?? { migrations: [] },
     async http(app, context) {
       const { addEndpoints } = await import('../service/index.ts');
       const { endpoints, start, close } = await openJobs(options, context);
+
       app.addHook('onClose', close);
       app.addHook('onReady', async () => start());
       addEndpoints(app, endpoints, context);
@@ -40,8 +42,8 @@ export async function enableEnqueuing<Tables>(
   { service, jobs }: { readonly service: string; readonly jobs: readonly JobType[] },
   host: Pick<Host, 'clock' | 'random'>,
 ): Promise<void> {
-  const [{ Store }, { Enqueuer }] = await Promise.all([import('./store.ts'), import('./enqueue.ts')]);
-  const store = await Store.open(database as Database<AnyTables>, service);
-  for (const job of jobs) await store.addQueue(store.query, storedNameOf(job));
+  const [{ JobStore }, { Enqueuer }] = await Promise.all([import('./store.ts'), import('./enqueue.ts')]);
+  const store = await JobStore.open(database as Database<AnyTables>, service);
+  for (const job of jobs) await store.addQueue(store.query, storedJobNameOf(job));
   database.useJobTable(new Enqueuer(store, jobs, host));
 }

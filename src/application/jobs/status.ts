@@ -2,7 +2,7 @@ import { parseTraceparent } from '../../network/calls/index.ts';
 import { limits } from './limits.ts';
 import type { QueuePlan } from './options.ts';
 import type { JobRow } from './schema.ts';
-import { inState, type Store } from './store.ts';
+import { type JobStore, jobsInState } from './store.ts';
 import type { JobDetails, QueueStatus } from './wire.ts';
 
 /** The sort order of each state's index, so that the query planner uses the index. */
@@ -16,24 +16,29 @@ const orders = {
 
 type State = keyof typeof orders;
 
+type CountsRow = Omit<QueueStatus, 'schedule'> & {
+  readonly schedule: string | null;
+  readonly next: number;
+  /** The earliest due time in each of `dueParts`. */
+  readonly [oldest: `oldest${number}`]: number | null;
+};
+
+/** The states in which a job counts as due, each with any further condition. */
+const dueParts: readonly [State, string?][] = [['ready'], ['suspect'], ['delayed', 'AND due <= :nowMs']];
+
 /** Reads one snapshot, so that no job is missed between two states. Each count stops at `limits.countMax`. */
 export async function queueStatus(
-  store: Store,
+  store: JobStore,
   plans: readonly QueuePlan[],
   nowMs: number,
 ): Promise<QueueStatus[]> {
   const count = (state: State, condition = '', what = 'count(*)'): string =>
-    `(SELECT ${what} FROM (SELECT due, attempts FROM ${inState(state, 'queue.name')} ${condition}
+    `(SELECT ${what} FROM (SELECT due, attempts FROM ${jobsInState(state, 'queue.name')} ${condition}
       ORDER BY ${orders[state]} LIMIT ${limits.countMax}) AS some_jobs)`;
-  const dueParts = [['ready'], ['suspect'], ['delayed', 'AND due <= :nowMs']] as [State, string?][];
   const oldest = dueParts.map(([state, only], n) => `${count(state, only, 'min(due)')} AS oldest${n}`);
   const later = 'AND due > :nowMs';
-  const rows = await store.query<
-    Omit<QueueStatus, 'schedule'> & { schedule: string | null; next: number } & Record<
-        `oldest${number}`,
-        number | null
-      >
-  >(
+
+  const rows = await store.query<CountsRow>(
     `SELECT name, schedule, next, ${count('delayed', later)} AS delayed,
       ${count('delayed', later, 'count(nullif(attempts, 0))')} AS retrying,
       ${dueParts.map((part) => count(...part)).join(' + ')} AS due,
@@ -42,11 +47,15 @@ export async function queueStatus(
       FROM holdfast_job_queues AS queue WHERE service = :service`,
     { nowMs },
   );
+
   const queues = rows.map((row): QueueStatus => {
     const { name, delayed, retrying, due, running, dead, schedule, next } = row;
     const plan = plans.find((each) => each.name === name);
-    const ageMs = nowMs - Math.min(nowMs, ...dueParts.map((_, n) => row[`oldest${n}`] ?? nowMs));
-    const timing = plan?.timing && schedule !== null && { schedule, nextMs: next };
+
+    const oldestMs = Math.min(nowMs, ...dueParts.map((_, n) => row[`oldest${n}`] ?? nowMs));
+    const ageMs = nowMs - oldestMs;
+    const timing = plan?.timing && schedule !== null ? { schedule, nextMs: next } : {};
+
     return {
       name,
       hasHandler: plan !== undefined,
@@ -59,32 +68,31 @@ export async function queueStatus(
       ...timing,
     };
   });
-  return queues
-    .filter(
-      ({ hasHandler, delayed, due, running, dead }) => hasHandler || delayed + due + running + dead > 0,
-    )
-    .sort((a, b) => (a.name < b.name ? -1 : 1));
+
+  const hasJobs = ({ delayed, due, running, dead }: QueueStatus): boolean =>
+    delayed + due + running + dead > 0;
+  const shown = queues.filter((queue) => queue.hasHandler || hasJobs(queue));
+  return shown.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
 const listed = 'id, name, state, key, grp, rank, attempts, error, created, due, trace';
 
 /** The first jobs of a queue in each of `states`. */
 export async function listJobs(
-  store: Store,
+  store: JobStore,
   name: string,
   nowMs: number,
   states = Object.keys(orders) as State[],
 ): Promise<JobDetails[]> {
   const selects = states.map(
-    (state) => `SELECT * FROM (SELECT ${listed} FROM ${inState(state)} ORDER BY ${orders[state]}
+    (state) => `SELECT * FROM (SELECT ${listed} FROM ${jobsInState(state)} ORDER BY ${orders[state]}
       LIMIT ${limits.listLengthMax}) AS part`,
   );
-  return (await store.query<JobRow>(selects.join(' UNION ALL '), { name })).map((row) =>
-    detailsOf(row, nowMs),
-  );
+  const rows = await store.query<JobRow>(selects.join(' UNION ALL '), { name });
+  return rows.map((row) => detailsOf(row, nowMs));
 }
 
-export async function findJob(store: Store, id: string, nowMs: number): Promise<JobDetails | undefined> {
+export async function findJob(store: JobStore, id: string, nowMs: number): Promise<JobDetails | undefined> {
   const text = `SELECT ${listed}, payload FROM holdfast_jobs WHERE id = :id AND service = :service`;
   const [row] = await store.query<JobRow>(text, { id });
   return row && { ...detailsOf(row, nowMs), payload: JSON.parse(row.payload) };
@@ -93,8 +101,15 @@ export async function findJob(store: Store, id: string, nowMs: number): Promise<
 function detailsOf(row: JobRow, nowMs: number): JobDetails {
   const { id, name, state, attempts, due } = row;
   const isDue = state === 'ready' || state === 'suspect' || (state === 'delayed' && due <= nowMs);
+
   return {
-    ...{ id, name, attempts, priority: 0 - row.rank, enqueuedAtMs: row.created, dueAtMs: due },
+    id,
+    name,
+    attempts,
+    // Unlike `-rank`, this never gives -0.
+    priority: 0 - row.rank,
+    enqueuedAtMs: row.created,
+    dueAtMs: due,
     state: isDue ? 'due' : state,
     key: row.key ?? undefined,
     group: row.grp || undefined,

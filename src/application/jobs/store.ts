@@ -5,31 +5,31 @@ import {
   type Database,
   type Queryable,
 } from '../../storage/database/index.ts';
-import { migrationsFor } from './schema.ts';
+import { jobTableMigrations } from './schema.ts';
 
 /** Runs a statement. `:name` stands for `values.name`, and `:service` for the service. */
-export type Query = <Row>(
+export type RunSql = <Row>(
   text: string,
   values?: Readonly<Record<string, unknown>>,
 ) => Promise<Row[] & { readonly changed: number }>;
 
-/** One service's access to the tables of jobs. Plain SQL, because building it costs more than running it. */
-export class Store {
+/** One service's access to the job tables. It uses plain SQL, because a query builder is too slow here. */
+export class JobStore {
   readonly isSqlite: boolean;
   readonly database: Database<AnyTables>;
   /** Runs a statement outside a transaction. */
-  readonly query: Query;
-  /** Like `query`, but ahead of the statements that wait for a connection. */
-  readonly leaseQuery: Query;
-  /** Ends a `SELECT` of rows that are about to be changed, and leaves out those that others are changing. */
+  readonly query: RunSql;
+  /** Like `query`, but it skips the wait queue of the connection pool, so that heartbeats are not delayed. */
+  readonly leaseQuery: RunSql;
+  /** The clause that locks the rows of a `SELECT` and skips those that are locked. Empty on SQLite. */
   readonly skipLocked: string;
   /** The SQL for a row's physical location, by which a statement finds the row again without an index. */
-  readonly place: string;
+  readonly rowLocation: string;
   readonly #service: string;
 
-  static async open(database: Database<AnyTables>, service: string): Promise<Store> {
-    const store = new Store(database, service);
-    await database.migrate('holdfast/jobs', migrationsFor(store.isSqlite));
+  static async open(database: Database<AnyTables>, service: string): Promise<JobStore> {
+    const store = new JobStore(database, service);
+    await database.migrate('holdfast/jobs', jobTableMigrations(store.isSqlite));
     return store;
   }
 
@@ -37,17 +37,17 @@ export class Store {
     this.isSqlite = database.status().system === 'sqlite';
     this.database = database;
     this.skipLocked = this.isSqlite ? '' : 'FOR UPDATE SKIP LOCKED';
-    this.place = this.isSqlite ? 'rowid' : 'ctid';
+    this.rowLocation = this.isSqlite ? 'rowid' : 'ctid';
     this.#service = service;
     this.query = this.within(database);
     this.leaseQuery = this.#queryOn(bookkeeping(database, 'lease'));
   }
 
-  within(tx: Queryable): Query {
+  within(tx: Queryable): RunSql {
     return this.#queryOn(bookkeeping(tx));
   }
 
-  #queryOn(plain: Kysely<AnyTables>): Query {
+  #queryOn(plain: Kysely<AnyTables>): RunSql {
     return async <Row>(text: string, values: Readonly<Record<string, unknown>> = {}) => {
       const parameters: unknown[] = [];
       const numbered = text.replace(/:([a-z]\w*)/g, (_, name: string) => {
@@ -55,6 +55,7 @@ export class Store {
         parameters.push(this.isSqlite && Array.isArray(value) ? JSON.stringify(value) : value);
         return this.isSqlite ? '?' : `$${parameters.length}`;
       });
+
       const { rows, numAffectedRows } = await plain.executeQuery<Row>(
         CompiledQuery.raw(numbered, parameters),
       );
@@ -63,7 +64,7 @@ export class Store {
   }
 
   /** Runs a transaction that orders itself by row locks, so it needs no serializable isolation. */
-  transaction<T>(work: (query: Query) => Promise<T>): Promise<T> {
+  transaction<T>(work: (query: RunSql) => Promise<T>): Promise<T> {
     const builder = this.database.transaction().setIsolationLevel('read committed');
     return builder.execute(async (tx) => {
       const query = this.within(tx);
@@ -72,39 +73,43 @@ export class Store {
     });
   }
 
-  /** PostgreSQL's statistics of a queue are usually outdated. The settings end with the transaction. */
-  async #preferIndexes(query: Query): Promise<void> {
+  /**
+   * Steers PostgreSQL's planner to the indexes for this transaction, because its statistics of a table that
+   * changes this fast are usually outdated.
+   */
+  async #preferIndexes(query: RunSql): Promise<void> {
     if (this.isSqlite) return;
     await query(
       "SELECT set_config('enable_sort', 'off', true), set_config('enable_bitmapscan', 'off', true)",
     );
   }
 
-  /** Locks a queue's row, which orders the claims against its limits and the runs of a schedule. */
-  async lockQueue(query: Query, name: string): Promise<QueueRow> {
+  /** Locks a queue's row. The lock serializes the claims of a limited queue, and the firing of a schedule. */
+  async lockQueue(query: RunSql, name: string): Promise<QueueRow> {
     const [row] = await query<QueueRow>(
       `SELECT starts, schedule, next, fired, contested FROM holdfast_job_queues
         WHERE service = :service AND name = :name ${this.isSqlite ? '' : 'FOR UPDATE'}`,
       { name },
     );
     if (row !== undefined) return row;
+
     await this.addQueue(query, name);
     return this.lockQueue(query, name);
   }
 
-  async addQueue(query: Query, name: string): Promise<void> {
+  async addQueue(query: RunSql, name: string): Promise<void> {
     const text =
       'INSERT INTO holdfast_job_queues (service, name) VALUES (:service, :name) ON CONFLICT DO NOTHING';
     await query(text, { name });
   }
 
-  /** Compares with the elements of the array parameter `name`. */
+  /** The SQL that tests a value for membership in the array parameter `name`. */
   inList(name: string): string {
     return this.isSqlite ? `IN (SELECT value FROM json_each(:${name}))` : `= ANY (:${name})`;
   }
 
-  /** A condition for the rows whose `place` is in `select`. It may leave out one that has just changed. */
-  atPlaces(select: string): string {
+  /** A condition for the rows whose `rowLocation` is in `select`. It may miss a row that has just changed. */
+  atRowLocations(select: string): string {
     return this.isSqlite ? `rowid IN (${select})` : `ctid = ANY (ARRAY (${select}))`;
   }
 }
@@ -120,5 +125,5 @@ export interface QueueRow {
 }
 
 /** The jobs of the queue `:name` in one state. The state is a literal, so that its index applies. */
-export const inState = (state: string, name = ':name'): string =>
+export const jobsInState = (state: string, name = ':name'): string =>
   `holdfast_jobs WHERE service = :service AND name = ${name} AND state = '${state}'`;

@@ -9,7 +9,7 @@ export interface JobsStatus {
 /** The jobs of one type, or the runs of one schedule. Times are milliseconds since the Unix epoch. */
 export interface QueueStatus {
   readonly name: string;
-  /** False for jobs that an earlier release has left. */
+  /** False if this release has no handler for the queue, whose jobs an earlier release has left behind. */
   readonly hasHandler: boolean;
   /** Waiting for their due time. It includes `retrying`. */
   readonly delayed: number;
@@ -38,6 +38,6 @@ export interface JobDetails {
   readonly enqueuedAtMs: number;
   readonly dueAtMs: number;
   readonly traceId?: string | undefined;
-  /** Only for a single job. */
+  /** Set when one job is shown, and left out of lists. */
   readonly payload?: unknown;
 }

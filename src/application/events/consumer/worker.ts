@@ -28,9 +28,9 @@ export interface WorkerParts {
 }
 
 /**
- * Consumes one partition. An event that fails is parked at once, the later events of its key are parked
- * behind it, and the cursor moves on. Every transaction saves the cursor with a new version, so of two
- * workers that both believe they own the partition only one commits.
+ * Consumes one partition. An event that fails is parked at once, which means stored for a later retry. The
+ * later events of its key are parked behind it, and the cursor moves on. Every transaction saves the cursor
+ * with a new version, so of two workers that both believe they own the partition only one commits.
  */
 export class PartitionWorker {
   readonly #plan: ConsumerPlan;
@@ -48,9 +48,11 @@ export class PartitionWorker {
     this.#parts = parts;
     this.#store = new PartitionStore({ service, consumer: plan.name, part }, scope);
     this.#delivery = new Delivery(plan, scope);
+
     this.#task = repeat(scope.host.clock, limits.recoverMs, (signal) =>
       this.#run(signal).catch((error: unknown) => {
-        if (!signal.aborted && !(error instanceof StaleCursor)) this.#report(error);
+        const isExpected = signal.aborted || error instanceof StaleCursor;
+        if (!isExpected) this.#reportOutage(error);
       }),
     );
   }
@@ -60,34 +62,39 @@ export class PartitionWorker {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
-    const { host, log } = this.#parts.scope;
+    const { clock } = this.#parts.scope.host;
     let cursor = await this.#store.load();
 
     while (!signal.aborted) {
       cursor = await this.#retryDue(cursor, signal);
+
       const pulledAt = cursor.row;
       const page = await this.#pull(cursor, signal);
-      const startMs = host.clock.nowMs();
+      const startMs = clock.nowMs();
 
-      // A transaction notices a stale cursor when it saves it. An effect must not run for one.
+      // Another worker may have moved the cursor during the pull. A transactional handler finds that out
+      // when it saves the cursor, and rolls back. In every other case the cursor is reloaded first.
       const isCheckedOnSave = this.#plan.isTransactional && page.events.length > 0 && !cursor.hasParked;
       if (!isCheckedOnSave) cursor = await this.#store.load();
-      if (isSamePosition(cursor.row, pulledAt) && changesCursor(page, pulledAt)) {
+
+      const isPageCurrent = isSamePosition(cursor.row, pulledAt);
+      if (isPageCurrent && changesCursor(page, pulledAt)) {
         cursor = await this.#consume(cursor, page, signal);
       }
+      this.#endOutage();
 
-      if (this.#outage?.isLogged) log.info('consuming events again', { consumer: this.#plan.name });
-      this.#outage = undefined;
-
-      // Resting after a page that took long makes batches grow with the load.
+      // Pausing after a slow page lets events accumulate, so that batches grow with the load.
       const hasCaughtUp = page.next - pulledAt.position < limits.batchMax;
-      const restMs = Math.min(host.clock.nowMs() - startMs - limits.quickPageMs, limits.restMsMax);
-      if (hasCaughtUp && restMs > 0) await pause(host.clock, restMs, signal);
+      const elapsedMs = clock.nowMs() - startMs;
+      const restMs = Math.min(elapsedMs - limits.quickPageMs, limits.restMsMax);
+      if (hasCaughtUp && restMs > 0) await pause(clock, restMs, signal);
     }
   }
 
   #pull({ row, dueMs }: Cursor, signal: AbortSignal): Promise<Page> {
     const { name, source, types, partitions } = this.#plan;
+    const untilRetryMs = dueMs - this.#nowMs();
+
     const pull: Pull = {
       consumer: `${this.#parts.service}/${name}`,
       names: [...types.keys()],
@@ -96,7 +103,7 @@ export class PartitionWorker {
       stream: row.stream,
       after: row.position,
       mark: row.mark,
-      waitMs: Math.max(0, Math.min(limits.waitMs, dueMs - this.#nowMs())),
+      waitMs: Math.max(0, Math.min(limits.waitMs, untilRetryMs)),
     };
     return this.#parts.pull(source, pull, signal);
   }
@@ -118,7 +125,9 @@ export class PartitionWorker {
     const { count, failure } = await this.#delivery.deliver(events, (tx, handledCount) =>
       progress.saveBefore(tx, events[handledCount]),
     );
-    if (count > 0 || failure === undefined) progress.committed();
+
+    const hasCommitted = count > 0 || failure === undefined;
+    if (hasCommitted) progress.committed();
     this.#parts.metrics.handled(this.#plan.name, events.slice(0, count));
     if (failure === undefined) return;
 
@@ -127,11 +136,12 @@ export class PartitionWorker {
       await progress.saveThrough(tx, event.position);
       await this.#store.park(tx, [event], failed);
     });
+
     progress.committed();
     progress.block(event.key);
   }
 
-  /** Retries for a bounded time, so that failing keys cannot starve the others. */
+  /** Retries the parked events that are due, for a bounded time so that failing keys cannot starve others. */
   async #retryDue(given: Cursor, signal: AbortSignal): Promise<Cursor> {
     const endMs = this.#nowMs() + limits.batchMs;
     let cursor = given;
@@ -157,6 +167,7 @@ export class PartitionWorker {
       written = await store.save(tx, row);
       await store.release(tx, event.key, id, this.#nowMs());
     });
+
     this.#parts.metrics.handled(this.#plan.name, events.slice(0, count));
     if (failure === undefined) return;
 
@@ -196,25 +207,38 @@ export class PartitionWorker {
   #reportGap({ stream }: CursorRow, page: Page): void {
     const { name: consumer, source } = this.#plan;
     const { log } = this.#parts.scope;
-    if (stream !== '' && stream !== page.stream) {
+
+    const hasNewStream = stream !== '' && stream !== page.stream;
+    if (hasNewStream) {
       log.warn({ consumer, error: `${source} has a new database, whose events are read from the start.` });
     }
+
     if ((page.lost ?? 0) > 0) {
       const error = `${source} has lost ${page.lost} events that this consumer has already read.`;
       log.error({ status: 'consumer ahead of its producer', consumer, error });
     }
-    if (page.missed === 0) return;
-    log.error({
-      consumer,
-      error: `${source} deleted ${page.missed} events after it forgot this consumer.`,
-    });
+
+    if (page.missed !== 0) {
+      const error = `${source} deleted ${page.missed} events after it forgot this consumer.`;
+      log.error({ consumer, error });
+    }
+  }
+
+  #endOutage(): void {
+    const { log } = this.#parts.scope;
+    if (this.#outage?.isLogged) log.info('consuming events again', { consumer: this.#plan.name });
+    this.#outage = undefined;
   }
 
   /** A short outage is not logged: services that start together do not find each other at once. */
-  #report(error: unknown): void {
+  #reportOutage(error: unknown): void {
     const { host, log } = this.#parts.scope;
     this.#outage ??= { sinceMs: host.clock.nowMs(), isLogged: false };
-    if (this.#outage.isLogged || host.clock.nowMs() - this.#outage.sinceMs < limits.outageMs) return;
+    if (this.#outage.isLogged) return;
+
+    const durationMs = host.clock.nowMs() - this.#outage.sinceMs;
+    if (durationMs < limits.outageMs) return;
+
     this.#outage.isLogged = true;
     log.warn({ status: 'not consuming events', consumer: this.#plan.name, of: this.#plan.source, error });
   }

@@ -8,11 +8,11 @@ import type { ClaimedJob } from './claim.ts';
 import type { AttemptOutcome } from './outcomes.ts';
 
 /** A job that this instance has claimed. */
-export class Attempt {
+export class JobAttempt {
   readonly job: ClaimedJob;
   readonly plan: QueuePlan;
   readonly owner: string;
-  /** Set once the attempt may no longer have an outcome. */
+  /** Why the attempt was revoked, for example after a lost lease. Its outcome is then discarded. */
   revocation: Error | undefined;
   readonly #scope: ServiceContext;
   #abort: ((reason: Error) => void) | undefined;
@@ -25,35 +25,13 @@ export class Attempt {
   }
 
   /** Calls the handler. Rejects at the timeout or a revocation, whether or not the handler returns. */
-  run(more?: object): Promise<void> {
-    const { host, handleMessage } = this.#scope;
-    const { name, timeoutMs } = this.plan;
-    return handleMessage({ name, traceparent: this.job.trace }, () => {
+  run(extraContext?: object): Promise<void> {
+    const { handleMessage } = this.#scope;
+    const message = { name: this.plan.name, traceparent: this.job.trace };
+
+    return handleMessage(message, () => {
       if (this.revocation !== undefined) return Promise.reject(this.revocation);
-      const controller = new AbortController();
-      return new Promise<void>((resolve, reject) => {
-        const abort = (reason: Error): void => {
-          timer.cancel();
-          reject(reason);
-          controller.abort(reason);
-        };
-        const timer = host.clock.setTimer(timeoutMs, () =>
-          abort(new HoldfastError('deadline_exceeded', `The job did not finish within ${timeoutMs} ms.`)),
-        );
-        this.#abort = abort;
-        const ended =
-          <T>(settle: (result: T) => void) =>
-          (result: T) => {
-            timer.cancel();
-            // A `handle` may have been called again since this call was aborted.
-            if (this.#abort === abort) this.#abort = undefined;
-            settle(result);
-          };
-        this.#call({ ...this.#scope, ...more, signal: controller.signal }).then(
-          ended(resolve),
-          ended(reject),
-        );
-      });
+      return this.#callUntilAborted(extraContext);
     });
   }
 
@@ -66,23 +44,69 @@ export class Attempt {
     const { host } = this.#scope;
     const { attemptsMax } = this.plan;
     const { attempts } = this.job;
+
     // PostgreSQL refuses NUL in a text.
     const text = describeError(error).replaceAll('\0', ' ').slice(0, limits.errorLengthMax);
-    if (attempts + 1 >= attemptsMax) return { type: 'failed', error, text, dueMs: undefined };
-    const dueMs =
-      Math.ceil(host.clock.wallMs()) + pauseMsAfter({ earlierCount: attempts, error }, this.plan, host);
-    return { type: 'failed', error, text, dueMs };
+
+    const isLastAttempt = attempts + 1 >= attemptsMax;
+    if (isLastAttempt) return { type: 'failed', error, text, dueMs: undefined };
+
+    const nowMs = Math.ceil(host.clock.wallMs());
+    const pauseMs = pauseMsAfter({ earlierCount: attempts, error }, this.plan, host);
+    return { type: 'failed', error, text, dueMs: nowMs + pauseMs };
+  }
+
+  #callUntilAborted(extraContext: object | undefined): Promise<void> {
+    const { clock } = this.#scope.host;
+    const { timeoutMs } = this.plan;
+    const controller = new AbortController();
+
+    return new Promise<void>((resolve, reject) => {
+      const abort = (reason: Error): void => {
+        timer.cancel();
+        reject(reason);
+        controller.abort(reason);
+      };
+      const timer = clock.setTimer(timeoutMs, () =>
+        abort(new HoldfastError('deadline_exceeded', `The job did not finish within ${timeoutMs} ms.`)),
+      );
+      this.#abort = abort;
+
+      const cleanUp = (): void => {
+        timer.cancel();
+        // If this call was aborted and `run` was called again, `#abort` belongs to the later call.
+        if (this.#abort === abort) this.#abort = undefined;
+      };
+
+      const context = { ...this.#scope, ...extraContext, signal: controller.signal };
+      this.#call(context).then(
+        () => {
+          cleanUp();
+          resolve();
+        },
+        (error: unknown) => {
+          cleanUp();
+          reject(error);
+        },
+      );
+    });
   }
 
   async #call(context: object): Promise<void> {
     const { currentName: name, type, run } = this.plan;
     const { id, key, payload, created, attempts } = this.job;
     const attempt = attempts + 1;
-    if (type === undefined)
-      return void (await run({ id, name, attempt, dueAtMs: Number(payload) }, context));
+
+    const isScheduledRun = type === undefined;
+    if (isScheduledRun) {
+      await run({ id, name, attempt, dueAtMs: Number(payload) }, context);
+      return;
+    }
+
     const checked = await validateJson(type.payload, JSON.parse(payload));
     if (checked.problems !== undefined)
       throw new Error(`The payload does not match the schema: ${describeProblems(checked.problems)}`);
+
     const job = { id, name, attempt, payload: checked.value, key: key ?? undefined, enqueuedAtMs: created };
     if (this.revocation === undefined) await run(job, context);
   }

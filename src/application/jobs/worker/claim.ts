@@ -1,8 +1,8 @@
-/** Takes due jobs of one queue. A queue with limits is locked first, so that it counts exactly. */
+/** Claims due jobs of one queue. A queue with limits is locked first, so that no instance exceeds them. */
 import { limits } from '../limits.ts';
 import type { QueuePlan } from '../options.ts';
 import type { JobRow } from '../schema.ts';
-import { inState, type Query, type Store } from '../store.ts';
+import { type JobStore, jobsInState, type RunSql } from '../store.ts';
 import { RateWindow } from './rate.ts';
 
 const claimed = 'id, grp, rank, due, key, payload, trace, created, attempts, interruptions';
@@ -13,8 +13,9 @@ export interface ClaimRequest {
   readonly plan: QueuePlan;
   readonly owner: string;
   readonly count: number;
+  /** Whether the claim may take a job that is suspected of crashing its process. */
   readonly takesSuspect: boolean;
-  /** The group that had the last turn. */
+  /** Groups are served round-robin. This is the last group that the previous claim served. */
   readonly afterGroup: string | undefined;
   wallMs(): number;
 }
@@ -24,28 +25,36 @@ export interface ClaimResult {
   /** Whether another claim may find more at once. */
   readonly hasMore: boolean;
   readonly lastGroup?: string | undefined;
-  /** Set if the rate is used up until then. */
+  /** If the rate limit is reached: when it allows the next start. */
   readonly retryAtMs?: number | undefined;
 }
 
 /** Makes a batch of delayed jobs ready, and returns when the next one is due. */
 export async function promoteDueJobs(
-  store: Store,
-  query: Query,
+  store: JobStore,
+  query: RunSql,
   name: string,
   nowMs: number,
 ): Promise<number> {
-  const due = `SELECT ${store.place} FROM ${inState('delayed')} AND due <= :nowMs ORDER BY due
+  const due = `SELECT ${store.rowLocation} FROM ${jobsInState('delayed')} AND due <= :nowMs ORDER BY due
     LIMIT ${limits.batchMax} ${store.skipLocked}`;
-  const text = `UPDATE holdfast_jobs SET state = 'ready' WHERE ${store.atPlaces(due)} RETURNING 1`;
-  const { length } = await query(text, { name, nowMs });
-  if (length === limits.batchMax) return nowMs;
+  const text = `UPDATE holdfast_jobs SET state = 'ready' WHERE ${store.atRowLocations(due)} RETURNING 1`;
+
+  const promoted = await query(text, { name, nowMs });
+  const mayHaveMore = promoted.length === limits.batchMax;
+  if (mayHaveMore) return nowMs;
+
   // A due job that another transaction has locked is left to the next poll.
-  const next = `SELECT min(due) AS due FROM ${inState('delayed')} AND due > :nowMs`;
-  return (await query<{ due: number | null }>(next, { name, nowMs }))[0]?.due ?? Number.POSITIVE_INFINITY;
+  const selectNext = `SELECT min(due) AS due FROM ${jobsInState('delayed')} AND due > :nowMs`;
+  const [next] = await query<{ due: number | null }>(selectNext, { name, nowMs });
+  return next?.due ?? Number.POSITIVE_INFINITY;
 }
 
-export async function claim(store: Store, query: Query, request: ClaimRequest): Promise<ClaimResult> {
+export async function claimJobs(
+  store: JobStore,
+  query: RunSql,
+  request: ClaimRequest,
+): Promise<ClaimResult> {
   const { name, concurrency, groupConcurrency, rate } = request.plan;
   const limitsConcurrency = concurrency !== undefined || groupConcurrency !== undefined;
   const hasSharedLimit = limitsConcurrency || rate !== undefined;
@@ -53,13 +62,15 @@ export async function claim(store: Store, query: Query, request: ClaimRequest): 
 
   const running = new Map<string, number>();
   if (limitsConcurrency) {
-    const rows = await query<{ grp: string }>(`SELECT grp FROM ${inState('running')}`, { name });
+    const rows = await query<{ grp: string }>(`SELECT grp FROM ${jobsInState('running')}`, { name });
     for (const { grp } of rows) running.set(grp, (running.get(grp) ?? 0) + 1);
   }
 
   const window = rate && lockedQueue && new RateWindow(rate, lockedQueue.starts, request.wallMs());
   const total = [...running.values()].reduce((sum, count) => sum + count, 0);
-  const count = Math.min(request.count, (concurrency ?? Infinity) - total, window?.free ?? Infinity);
+  const freeByConcurrency = (concurrency ?? Infinity) - total;
+  const freeByRate = window?.free ?? Infinity;
+  const count = Math.min(request.count, freeByConcurrency, freeByRate);
 
   const taken =
     count > 0 ? await take(store, query, { ...request, count }, running) : { jobs: [], hasMore: false };
@@ -76,8 +87,8 @@ export async function claim(store: Store, query: Query, request: ClaimRequest): 
 }
 
 async function take(
-  store: Store,
-  query: Query,
+  store: JobStore,
+  query: RunSql,
   request: ClaimRequest,
   running: ReadonlyMap<string, number>,
 ): Promise<ClaimResult> {
@@ -87,24 +98,27 @@ async function take(
   const start = async (select: string, values: object): Promise<ClaimedJob[]> => {
     const jobs = await query<ClaimedJob>(
       `UPDATE holdfast_jobs SET state = 'running', owner = :owner, slot = id
-        WHERE ${store.atPlaces(select)} RETURNING ${claimed}`,
+        WHERE ${store.atRowLocations(select)} RETURNING ${claimed}`,
       { name, owner, nowMs: request.wallMs(), ...values },
     );
     return jobs.sort((a, b) => a.rank - b.rank || a.due - b.due || (a.id < b.id ? -1 : 1));
   };
 
   const full = [...running].filter(([, busy]) => busy >= groupConcurrency).map(([group]) => group);
+
   if (request.takesSuspect) {
-    const select = `SELECT ${store.place} FROM ${inState('suspect')} AND NOT (grp ${store.inList('full')})
+    const select = `SELECT ${store.rowLocation} FROM ${jobsInState('suspect')}
+      AND NOT (grp ${store.inList('full')})
       ORDER BY due LIMIT 1 ${store.skipLocked}`;
     const jobs = await start(select, { full });
     if (jobs.length > 0) return { jobs, hasMore: true };
   }
 
-  // An instance whose clock is ahead may have made a delayed job ready.
+  // An instance whose clock is ahead may have made a delayed job ready too early, so its time is checked
+  // again. A job that was never delayed has `due = created`.
   const isDue = '(due <= :nowMs OR due = created)';
   const first = (condition: string, limit: string): string =>
-    `SELECT ${store.place} AS place FROM ${inState('ready')} AND ${isDue} ${condition}
+    `SELECT ${store.rowLocation} AS place FROM ${jobsInState('ready')} AND ${isDue} ${condition}
       ORDER BY grp, rank, due, id LIMIT :${limit} ${store.skipLocked}`;
 
   if (plan.type?.group === undefined) {
@@ -115,13 +129,12 @@ async function take(
   const groups = await nextGroups(query, request, new Set(full));
   if (groups.length === 0) return { jobs: [], hasMore: false };
 
+  const countPerGroup = Math.floor(count / groups.length);
   const values: Record<string, unknown> = {};
   const selects = groups.map((group, n) => {
+    const freeInGroup = groupConcurrency - (running.get(group) ?? 0);
     values[`group${n}`] = group;
-    values[`count${n}`] = Math.min(
-      Math.floor(count / groups.length),
-      groupConcurrency - (running.get(group) ?? 0),
-    );
+    values[`count${n}`] = Math.min(countPerGroup, freeInGroup);
     return `SELECT place FROM (${first(`AND grp = :group${n}`, `count${n}`)}) AS part`;
   });
 
@@ -129,24 +142,30 @@ async function take(
   return { jobs, hasMore: jobs.length > 0, lastGroup: groups.at(-1) };
 }
 
-/** The groups whose turn it is. Each costs one step in the index, however long its backlog is. */
+/** The next groups in round-robin order. Finding each takes one index lookup, however many jobs it has. */
 async function nextGroups(
-  query: Query,
+  query: RunSql,
   request: ClaimRequest,
   full: ReadonlySet<string>,
 ): Promise<string[]> {
   const { plan, afterGroup } = request;
   const wanted = Math.min(request.count, limits.claimedGroupsMax);
   const groups = new Set<string>();
-  for (const from of afterGroup === undefined ? [''] : ['AND grp > :afterGroup', '']) {
+
+  // The search begins after the group that was served last, and then wraps around to the start.
+  const starts = afterGroup === undefined ? [''] : ['AND grp > :afterGroup', ''];
+  for (const from of starts) {
     const rows = await query<{ grp: string }>(
-      `WITH RECURSIVE turns (turn) AS (SELECT (SELECT min(grp) FROM ${inState('ready')} ${from})
-        UNION ALL SELECT (SELECT min(grp) FROM ${inState('ready')} AND grp > turn)
+      `WITH RECURSIVE turns (turn) AS (SELECT (SELECT min(grp) FROM ${jobsInState('ready')} ${from})
+        UNION ALL SELECT (SELECT min(grp) FROM ${jobsInState('ready')} AND grp > turn)
         FROM turns WHERE turn IS NOT NULL)
       SELECT turn AS grp FROM turns WHERE turn IS NOT NULL LIMIT :count`,
       { name: plan.name, afterGroup, count: wanted + full.size },
     );
-    for (const { grp } of rows) if (!full.has(grp) && groups.size < wanted) groups.add(grp);
+
+    for (const { grp } of rows) {
+      if (!full.has(grp) && groups.size < wanted) groups.add(grp);
+    }
     if (groups.size === wanted) break;
   }
   return [...groups];

@@ -8,22 +8,22 @@ import type { Timer } from '../../../foundation/host/index.ts';
 import { Poller } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import type { Store } from '../store.ts';
-import { release } from './outcomes.ts';
+import type { JobStore } from '../store.ts';
+import { releaseJobs } from './outcomes.ts';
 
 const ownRow = 'service = :service AND member = :member';
 
-export class Lease {
+export class InstanceLease {
   /** The name of the lease holder. A name is never used again once its lease is lost. */
   member: string | undefined;
-  readonly #store: Store;
+  readonly #store: JobStore;
   readonly #context: ServiceContext;
   readonly #onLoss: () => void;
   #heartbeat: Poller | undefined;
   #expiry: Timer | undefined;
   #endMs = 0;
 
-  constructor(store: Store, context: ServiceContext, onLoss: () => void) {
+  constructor(store: JobStore, context: ServiceContext, onLoss: () => void) {
     this.#store = store;
     this.#context = context;
     this.#onLoss = onLoss;
@@ -57,6 +57,7 @@ export class Lease {
     const { member } = this;
     if (member === undefined) return;
     this.#lose();
+
     // If this fails, another instance removes the row.
     await this.#store
       .leaseQuery(`DELETE FROM holdfast_job_members WHERE ${ownRow}`, { member })
@@ -67,6 +68,7 @@ export class Lease {
     const sentMs = this.#context.host.clock.nowMs();
     const text = `UPDATE holdfast_job_members SET beat = beat + 1 WHERE ${ownRow} RETURNING 1`;
     const { length } = await this.#store.leaseQuery(text, { member });
+
     if (member !== this.member) return;
     if (length > 0) this.#extend(sentMs);
     else this.#lose();
@@ -88,36 +90,44 @@ export class Lease {
 }
 
 /** Takes jobs away from the members whose heartbeat has stopped. */
-export class Takeover {
-  readonly #store: Store;
+export class LeaseTakeover {
+  readonly #store: JobStore;
   readonly #context: ServiceContext;
+  /** Each member's latest heartbeat count, and when this instance first saw that count. */
   #seen = new Map<string, { readonly beat: number | undefined; readonly sinceMs: number }>();
   #excusedUntilMs = Number.NEGATIVE_INFINITY;
 
-  constructor(store: Store, context: ServiceContext) {
+  constructor(store: JobStore, context: ServiceContext) {
     this.#store = store;
     this.#context = context;
   }
 
-  /** The database is failing, so the jobs of a member that falls silent now are not to blame. */
+  /** Notes a database outage. Jobs of a member whose heartbeat stops now are not counted as interrupted. */
   excuse(): void {
     this.#excusedUntilMs = this.#context.host.clock.nowMs() + limits.outageMs;
   }
 
-  /** `beats` has every member, and `undefined` for an owner without a row. Returns whether it took over. */
+  /**
+   * Takes over from the members whose heartbeat has stopped, and returns whether there were any. `beats` has
+   * the heartbeat count of every member, and `undefined` for an owner of jobs that has no member row.
+   */
   async observe(beats: ReadonlyMap<string, number | undefined>): Promise<boolean> {
     const nowMs = this.#context.host.clock.nowMs();
     const before = this.#seen;
     this.#seen = new Map();
     for (const [member, beat] of beats) {
       const last = before.get(member);
-      this.#seen.set(member, last !== undefined && last.beat === beat ? last : { beat, sinceMs: nowMs });
+      const isUnchanged = last !== undefined && last.beat === beat;
+      this.#seen.set(member, isUnchanged ? last : { beat, sinceMs: nowMs });
     }
+
     const silent = [...this.#seen].filter(
       ([, { beat, sinceMs }]) => beat === undefined || nowMs - sinceMs >= limits.takeoverMs,
     );
-    for (const [member, { beat = -1, sinceMs }] of silent)
-      await this.#takeFrom(member, beat, sinceMs > this.#excusedUntilMs);
+    for (const [member, { beat = -1, sinceMs }] of silent) {
+      const isInterrupted = sinceMs > this.#excusedUntilMs;
+      await this.#takeFrom(member, beat, isInterrupted);
+    }
     return silent.length > 0;
   }
 
@@ -130,8 +140,10 @@ export class Takeover {
           AND NOT EXISTS (SELECT 1 FROM holdfast_job_members WHERE ${ownRow}) ${store.skipLocked}`,
         { member },
       );
-      return release(store, query, { ids: rows.map(({ id }) => id), owner: member, isInterrupted });
+      const ids = rows.map(({ id }) => id);
+      return releaseJobs(store, query, { ids, owner: member, isInterrupted });
     });
+
     const { log } = this.#context;
     if (jobs.length > 0) log.warn({ status: 'jobs taken over from a silent instance', count: jobs.length });
     for (const { id, name, state, error } of jobs)

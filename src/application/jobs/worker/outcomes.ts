@@ -1,9 +1,10 @@
 /**
- * The transitions out of the state `running`. Each statement names the owner, which fences a stale attempt.
+ * The transitions out of the state `running`. Each statement checks the job's owner, so an attempt that has
+ * lost its lease changes nothing.
  */
 import { limits } from '../limits.ts';
 import type { JobRow } from '../schema.ts';
-import type { Query, Store } from '../store.ts';
+import type { JobStore, RunSql } from '../store.ts';
 
 export type AttemptOutcome =
   | { readonly type: 'done' }
@@ -14,12 +15,13 @@ export type AttemptOutcome =
       readonly text: string;
       readonly dueMs: number | undefined;
     }
+  /** The job becomes due again without counting as an attempt, because its instance is stopping. */
   | { readonly type: 'handed back' };
 
 /** Removes jobs that have succeeded. Returns how many of them `owner` still held. */
 export async function completeJobs(
-  store: Store,
-  query: Query,
+  store: JobStore,
+  query: RunSql,
   owner: string,
   ids: readonly string[],
 ): Promise<number> {
@@ -28,9 +30,9 @@ export async function completeJobs(
   return (await query(text, { ids, owner })).changed;
 }
 
-/** Returns false if the job was cancelled or taken over. */
+/** Stores a failed attempt. Returns false if the job was cancelled or taken over. */
 export async function failJob(
-  query: Query,
+  query: RunSql,
   job: {
     readonly id: string;
     readonly owner: string;
@@ -38,24 +40,28 @@ export async function failJob(
     readonly dueMs: number | undefined;
   },
 ): Promise<boolean> {
-  const waits = "state = 'delayed', due = :dueMs";
-  const { length } = await query(
-    `UPDATE holdfast_jobs SET ${job.dueMs === undefined ? "state = 'dead'" : waits}, owner = NULL,
+  const nextState = job.dueMs === undefined ? "state = 'dead'" : "state = 'delayed', due = :dueMs";
+  const updated = await query(
+    `UPDATE holdfast_jobs SET ${nextState}, owner = NULL,
       error = :text, attempts = attempts + 1, interruptions = 0
       WHERE id = :id AND owner = :owner AND cancelled = 0 RETURNING 1`,
     job,
   );
-  if (length === 0) await query('DELETE FROM holdfast_jobs WHERE id = :id AND owner = :owner', job);
-  return length > 0;
+  if (updated.length > 0) return true;
+
+  // A job that was cancelled while it ran is deleted instead of retried.
+  await query('DELETE FROM holdfast_jobs WHERE id = :id AND owner = :owner', job);
+  return false;
 }
 
 /** Makes jobs due again without counting an attempt. `isInterrupted` says that their owner has vanished. */
-export async function release(
-  store: Store,
-  query: Query,
+export async function releaseJobs(
+  store: JobStore,
+  query: RunSql,
   jobs: { readonly ids: readonly string[]; readonly owner: string; readonly isInterrupted: boolean },
 ): Promise<Pick<JobRow, 'id' | 'name' | 'state' | 'error'>[]> {
   if (jobs.ids.length === 0) return [];
+
   const count = `interruptions + ${Number(jobs.isInterrupted)}`;
   const error = `Its instance died or hung during ${limits.interruptionsMax} attempts in a row.`;
   const rows = await query<JobRow>(
@@ -66,20 +72,23 @@ export async function release(
       WHERE id ${store.inList('ids')} AND owner = :owner RETURNING id, name, key, state, error, cancelled`,
     { ...jobs, error },
   );
+
   const ids = rows.filter(({ cancelled }) => cancelled === 1).map(({ id }) => id);
   if (ids.length > 0) await query(`DELETE FROM holdfast_jobs WHERE id ${store.inList('ids')}`, { ids });
+
   await restoreDeduplicationKeys(store, query, rows);
   return rows.filter(({ cancelled }) => cancelled === 0);
 }
 
-/** Jobs that wait again take their keys back, unless other jobs have taken them meanwhile. */
+/** Reserves the keys of jobs that are waiting again, unless other jobs have taken those keys meanwhile. */
 export async function restoreDeduplicationKeys(
-  store: Store,
-  query: Query,
+  store: JobStore,
+  query: RunSql,
   jobs: readonly Pick<JobRow, 'id' | 'key'>[],
 ): Promise<void> {
   const ids = jobs.filter(({ key }) => key !== null).map(({ id }) => id);
   if (ids.length === 0) return;
+
   const free = `SELECT max(id) FROM holdfast_jobs AS job WHERE id ${store.inList('ids')}
     AND state NOT IN ('dead', 'running') AND NOT EXISTS (SELECT 1 FROM holdfast_jobs
       WHERE service = job.service AND name = job.name AND key = job.key AND slot = '') GROUP BY name, key`;

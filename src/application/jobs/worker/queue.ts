@@ -2,33 +2,33 @@ import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { JobMetrics } from '../metrics.ts';
 import type { QueuePlan } from '../options.ts';
-import type { Query, Store } from '../store.ts';
-import { Attempt } from './attempt.ts';
-import { type ClaimedJob, type ClaimResult, claim, promoteDueJobs } from './claim.ts';
-import type { Lease } from './lease.ts';
+import type { JobStore, RunSql } from '../store.ts';
+import { JobAttempt } from './attempt.ts';
+import { type ClaimedJob, type ClaimResult, claimJobs, promoteDueJobs } from './claim.ts';
+import type { InstanceLease } from './lease.ts';
 import {
   type AttemptOutcome,
   completeJobs,
   failJob,
-  release,
+  releaseJobs,
   restoreDeduplicationKeys,
 } from './outcomes.ts';
 
-export interface QueueParts {
-  readonly store: Store;
+export interface JobQueueParts {
+  readonly store: JobStore;
   /** The service's context, which handlers get. */
   readonly scope: ServiceContext;
-  readonly lease: Lease;
+  readonly lease: InstanceLease;
   readonly metrics: JobMetrics;
 }
 
 interface EndedAttempt {
-  readonly attempt: Attempt;
+  readonly attempt: JobAttempt;
   readonly outcome: AttemptOutcome;
 }
 
 interface RoundResult {
-  /** When the next delayed job is due, if the round has looked. */
+  /** When the next delayed job is due. It is infinite if there is none, or if the round did not check. */
   readonly nextDueMs: number;
   readonly claimed: ClaimResult | undefined;
 }
@@ -36,19 +36,21 @@ interface RoundResult {
 const isSuspect = ({ interruptions }: ClaimedJob): boolean => interruptions >= limits.suspectAfter;
 
 /** What one instance knows of a queue. A round records outcomes and claims jobs in one transaction. */
-export class Queue {
+export class JobQueue {
   readonly plan: QueuePlan;
   /** By id: the attempts whose jobs this instance owns, until their outcome is stored. */
-  readonly held = new Map<string, Attempt>();
-  /** The next three fields are hints. The poll corrects any hint that was missed. */
+  readonly held = new Map<string, JobAttempt>();
+
+  // These three fields are hints of what the table holds. The next poll corrects a hint that was missed.
   hasReady = false;
   hasSuspect = false;
   dueMs = Number.POSITIVE_INFINITY;
-  readonly #parts: QueueParts;
-  readonly #outcomes = new Map<Attempt, AttemptOutcome>();
+
+  readonly #parts: JobQueueParts;
+  readonly #outcomes = new Map<JobAttempt, AttemptOutcome>();
   #lastGroup: string | undefined;
 
-  constructor(plan: QueuePlan, parts: QueueParts) {
+  constructor(plan: QueuePlan, parts: JobQueueParts) {
     this.plan = plan;
     this.#parts = parts;
   }
@@ -62,31 +64,33 @@ export class Queue {
     return [...this.held.values()].some(({ job }) => isSuspect(job));
   }
 
-  end(attempt: Attempt, outcome: AttemptOutcome): void {
+  end(attempt: JobAttempt, outcome: AttemptOutcome): void {
     const isHeld = this.held.get(attempt.job.id) === attempt;
     if (isHeld && !this.#outcomes.has(attempt)) this.#outcomes.set(attempt, outcome);
   }
 
-  /** Drops an attempt without storing an outcome. The room that it leaves is worth another claim. */
-  forget(attempt: Attempt): void {
+  /** Drops an attempt without storing an outcome. That frees a slot, so the next round tries to claim. */
+  forget(attempt: JobAttempt): void {
     this.#remove(attempt);
     this.hasReady = true;
   }
 
   /**
-   * Claims up to `count` jobs, and returns their attempts. After an error, the next round stores the
-   * outcomes.
+   * Stores the pending outcomes, claims up to `count` jobs, and returns their attempts. If it fails, the
+   * outcomes stay pending for the next round.
    */
-  async round(count: number, allowsSuspect: boolean): Promise<Attempt[]> {
+  async round(count: number, allowsSuspect: boolean): Promise<JobAttempt[]> {
     const { store, scope, lease } = this.#parts;
     const { plan } = this;
     const wallMs = (): number => Math.floor(scope.host.clock.wallMs());
 
     const ended = Array.from(this.#outcomes, ([attempt, outcome]) => ({ attempt, outcome }));
     const takesSuspect = this.hasSuspect && allowsSuspect;
+
     const isDue = this.dueMs <= wallMs();
     const hasChanges = isDue || ended.length > 0;
-    const shouldClaim = count > 0 && (this.hasReady || takesSuspect || hasChanges);
+    const mayFindJobs = this.hasReady || takesSuspect || hasChanges;
+    const shouldClaim = count > 0 && mayFindJobs;
     if (!shouldClaim && !hasChanges) return [];
 
     const owner = shouldClaim ? await lease.acquire() : undefined;
@@ -95,14 +99,16 @@ export class Queue {
     if (shouldClaim) this.hasReady = false;
     if (isDue) this.dueMs = Number.POSITIVE_INFINITY;
 
-    const [recorded, { nextDueMs, claimed }] = await this.#recordAnd(ended, async (query) => {
-      // Jobs are promoted even without room, so that priorities and groups apply as soon as there is some.
+    const promoteAndClaim = async (query: RunSql): Promise<RoundResult> => {
+      // Jobs are promoted even if no slot is free, so that priorities and groups apply as soon as one is.
       const nextDueMs = isDue ? await promoteDueJobs(store, query, plan.name, wallMs()) : Infinity;
       if (owner === undefined) return { nextDueMs, claimed: undefined };
 
       const request = { plan, owner, count, takesSuspect, afterGroup: this.#lastGroup, wallMs };
-      return { nextDueMs, claimed: await claim(store, query, request) };
-    });
+      const claimed = await claimJobs(store, query, request);
+      return { nextDueMs, claimed };
+    };
+    const [recorded, { nextDueMs, claimed }] = await this.#recordAndRun(ended, promoteAndClaim);
 
     for (const each of recorded) this.#report(each);
     for (const { attempt } of ended) this.#remove(attempt);
@@ -115,39 +121,48 @@ export class Queue {
     return this.#hold(claimed, owner);
   }
 
-  #remove(attempt: Attempt): void {
+  #remove(attempt: JobAttempt): void {
     if (this.held.get(attempt.job.id) === attempt) this.held.delete(attempt.job.id);
     this.#outcomes.delete(attempt);
   }
 
-  async #recordAnd(
+  /** Stores the outcomes and runs `work`, usually in one transaction. */
+  async #recordAndRun(
     ended: readonly EndedAttempt[],
-    work: (query: Query) => Promise<RoundResult>,
+    work: (query: RunSql) => Promise<RoundResult>,
   ): Promise<[EndedAttempt[], RoundResult]> {
     const { store } = this.#parts;
-    const record = (query: Query): Promise<EndedAttempt[]> => this.#record(query, ended);
+    const record = (query: RunSql): Promise<EndedAttempt[]> => this.#record(query, ended);
+
     if (!this.#recordsInParallel(ended)) {
-      return store.transaction(async (query) => [await record(query), await work(query)]);
+      return store.transaction(async (query) => {
+        const recorded = await record(query);
+        const result = await work(query);
+        return [recorded, result];
+      });
     }
 
-    // Both must end before the next poll, which hands back any claim that is dropped here.
+    // If one transaction fails, the other is still awaited. The next poll can then see a claim that
+    // committed but was never returned, and release its jobs.
     const both = [store.transaction(record), store.transaction(work)] as const;
     await Promise.allSettled(both);
     return Promise.all(both);
   }
 
-  /** Many successes get a transaction of their own, unless the claim has to see the room that they leave. */
+  /**
+   * A large batch of successes is stored in a transaction of its own, unless a concurrency limit requires
+   * the claim to see that those jobs have ended.
+   */
   #recordsInParallel(ended: readonly EndedAttempt[]): boolean {
     const { concurrency, groupConcurrency } = this.plan;
     const hasSharedLimit = concurrency !== undefined || groupConcurrency !== undefined;
     if (hasSharedLimit || this.#parts.store.isSqlite) return false;
 
-    return (
-      ended.length >= limits.parallelOutcomesMin && ended.every(({ outcome }) => outcome.type === 'done')
-    );
+    const isLargeBatch = ended.length >= limits.parallelOutcomesMin;
+    return isLargeBatch && ended.every(({ outcome }) => outcome.type === 'done');
   }
 
-  #hold({ jobs, lastGroup }: ClaimResult, owner: string): Attempt[] {
+  #hold({ jobs, lastGroup }: ClaimResult, owner: string): JobAttempt[] {
     const { scope, lease, metrics } = this.#parts;
     this.#lastGroup = lastGroup ?? this.#lastGroup;
     if (!lease.isHeldBy(owner)) return [];
@@ -160,14 +175,14 @@ export class Queue {
         this.forget(earlier);
       }
 
-      const attempt = new Attempt(job, this.plan, owner, scope);
+      const attempt = new JobAttempt(job, this.plan, owner, scope);
       this.held.set(job.id, attempt);
       return attempt;
     });
   }
 
-  /** Stores the outcomes, and returns the successes and failures among them that still applied. */
-  async #record(query: Query, ended: readonly EndedAttempt[]): Promise<EndedAttempt[]> {
+  /** Stores the outcomes. Returns the successes, and the failures of jobs that this instance still owned. */
+  async #record(query: RunSql, ended: readonly EndedAttempt[]): Promise<EndedAttempt[]> {
     const { store } = this.#parts;
     // All outcomes have one owner, because a lost lease makes the queue forget its attempts.
     const owner = ended[0]?.attempt.owner ?? '';
@@ -177,7 +192,7 @@ export class Queue {
     await completeJobs(store, query, owner, done.map(idOf));
 
     const handedBack = ended.filter(({ outcome }) => outcome.type === 'handed back');
-    await release(store, query, { ids: handedBack.map(idOf), owner, isInterrupted: false });
+    await releaseJobs(store, query, { ids: handedBack.map(idOf), owner, isInterrupted: false });
 
     const failed: EndedAttempt[] = [];
     for (const each of ended) {

@@ -1,8 +1,9 @@
-import { inState, type Store } from '../store.ts';
+import { type JobStore, jobsInState } from '../store.ts';
 
 export interface QueueSurvey {
   /** One entry for each non-empty state of each queue. `atMs` is the first due time of the delayed jobs. */
   readonly waiting: readonly { readonly state: string; readonly name: string; readonly atMs: number }[];
+  /** The heartbeat count of each lease holder. It is undefined for an owner of jobs without a lease row. */
   readonly beats: ReadonlyMap<string, number | undefined>;
   /** The ids of the jobs that `member` owns. */
   readonly owned: ReadonlySet<string>;
@@ -12,15 +13,16 @@ export interface QueueSurvey {
 
 /** Reads all that an instance polls for. It is the only statement that an idle worker sends. */
 export async function surveyQueues(
-  store: Store,
+  store: JobStore,
   names: readonly string[],
   member = '',
 ): Promise<QueueSurvey> {
   const queues = store.isSqlite ? 'json_each(:names)' : 'unnest(CAST(:names AS TEXT[])) AS value';
   const first = (state: string, order: string): string =>
     `SELECT '${state}' AS kind, value AS name,
-      (SELECT due FROM ${inState(state, 'value')} ORDER BY ${order} LIMIT 1) AS number FROM ${queues}`;
+      (SELECT due FROM ${jobsInState(state, 'value')} ORDER BY ${order} LIMIT 1) AS number FROM ${queues}`;
   const running = "holdfast_jobs WHERE service = :service AND state = 'running'";
+
   const rows = await store.query<{ kind: string; name: string; number: number | null }>(
     `${first('ready', 'grp, rank, due, id')} UNION ALL ${first('suspect', 'due')}
       UNION ALL ${first('delayed', 'due')}
@@ -31,8 +33,10 @@ export async function surveyQueues(
       UNION ALL SELECT 'member', member, beat FROM holdfast_job_members WHERE service = :service`,
     { names, member },
   );
+
   const of = (...kinds: string[]) =>
     rows.filter(({ kind, number }) => number !== null && kinds.includes(kind));
+
   return {
     waiting: of('ready', 'suspect', 'delayed').map(({ kind, name, number }) => ({
       state: kind,

@@ -3,40 +3,40 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { sharesTransaction } from '../../background/index.ts';
 import { limits } from '../limits.ts';
 import type { QueuePlan } from '../options.ts';
-import type { Store } from '../store.ts';
-import type { Attempt } from './attempt.ts';
+import type { JobStore } from '../store.ts';
+import type { JobAttempt } from './attempt.ts';
 import { type AttemptOutcome, completeJobs } from './outcomes.ts';
 
 /** Reports the end of an attempt. With `committed` or `lost` there is no outcome left to store. */
-type Ended = (attempt: Attempt, result: AttemptOutcome | 'committed' | 'lost') => void;
+type Ended = (attempt: JobAttempt, result: AttemptOutcome | 'committed' | 'lost') => void;
 
 class LeaseLost extends Error {}
 
 /**
- * Runs the attempts of `handle`, a few transactions at a time. Attempts that may share a transaction run in
- * it one after the other, and get further transactions beside them only if they are slow.
+ * Runs the jobs that have a transactional `handle`, a few transactions at a time. Attempts that may share a
+ * transaction run in it one after the other. Another transaction opens only when the open ones are slow.
  */
-export class Transactions {
-  readonly #store: Store;
+export class TransactionRunner {
+  readonly #store: JobStore;
   readonly #clock: Clock;
   readonly #ended: Ended;
-  readonly #pending: Attempt[] = [];
+  readonly #pending: JobAttempt[] = [];
   /** The remaining attempts of failed transactions, to be repeated. These batches take no further jobs. */
-  readonly #repeats: Attempt[][] = [];
+  readonly #repeats: JobAttempt[][] = [];
   readonly #windows = new Map<QueuePlan, number>();
   /** On SQLite, the batch whose transaction is open. */
-  #writing: readonly Attempt[] = [];
+  #writing: readonly JobAttempt[] = [];
   #openCount = 0;
   #newestAtMs = 0;
   #timer: Timer | undefined;
 
-  constructor(store: Store, clock: Clock, ended: Ended) {
+  constructor(store: JobStore, clock: Clock, ended: Ended) {
     this.#store = store;
     this.#clock = clock;
     this.#ended = ended;
   }
 
-  add(attempts: readonly Attempt[]): void {
+  add(attempts: readonly JobAttempt[]): void {
     this.#pending.push(...attempts);
     this.#begin();
   }
@@ -46,12 +46,12 @@ export class Transactions {
     return this.#windows.get(plan) ?? limits.transactionsMax;
   }
 
-  holdsWriteLock(attempt: Attempt): boolean {
+  holdsWriteLock(attempt: JobAttempt): boolean {
     return this.#writing.includes(attempt);
   }
 
   /** Removes the attempts that have not begun. */
-  takePending(): Attempt[] {
+  takePending(): JobAttempt[] {
     return this.#pending.splice(0);
   }
 
@@ -78,11 +78,11 @@ export class Transactions {
     this.#begin();
   }
 
-  async #run(batch: Attempt[], isRepeat: boolean): Promise<void> {
+  async #run(batch: JobAttempt[], isRepeat: boolean): Promise<void> {
     const store = this.#store;
-    const { owner } = batch[0] as Attempt;
+    const { owner } = batch[0] as JobAttempt;
     const startMs = this.#clock.nowMs();
-    let current: Attempt | undefined;
+    let current: JobAttempt | undefined;
 
     try {
       await store.database.transaction().execute(async (tx) => {
@@ -92,14 +92,17 @@ export class Transactions {
         for (current of batch) {
           await current.run({ tx });
           const hasRoom = !isRepeat && current === batch.at(-1) && this.#clock.nowMs() < endMs;
-          if (hasRoom && this.#nextMayJoin(current)) batch.push(this.#pending.shift() as Attempt);
+          if (hasRoom && this.#nextMayJoin(current)) batch.push(this.#pending.shift() as JobAttempt);
         }
         current = undefined;
 
         const query = store.within(tx);
         const ids = batch.map(({ job }) => job.id);
-        if ((await completeJobs(store, query, owner, ids)) < ids.length) throw new LeaseLost();
-        if (batch.some(({ revocation }) => revocation !== undefined)) throw new LeaseLost();
+        const completedCount = await completeJobs(store, query, owner, ids);
+        if (completedCount < ids.length) throw new LeaseLost();
+
+        const isRevoked = batch.some(({ revocation }) => revocation !== undefined);
+        if (isRevoked) throw new LeaseLost();
       });
     } catch (error) {
       return this.#failed(batch, current, error);
@@ -111,30 +114,31 @@ export class Transactions {
     for (const attempt of batch) this.#ended(attempt, 'committed');
   }
 
-  #shares({ plan }: Attempt): boolean {
+  #shares({ plan }: JobAttempt): boolean {
     return sharesTransaction(plan, this.#store.isSqlite);
   }
 
-  #nextMayJoin(last: Attempt): boolean {
+  #nextMayJoin(last: JobAttempt): boolean {
     const [next] = this.#pending;
     return next?.owner === last.owner && this.#shares(last) && this.#shares(next);
   }
 
-  /** A queue holds as many attempts as keep its transactions busy for the duration of one batch. */
-  #resizeWindows(batch: readonly Attempt[], durationMs: number): void {
+  /** Sizes each queue's window to the number of attempts that keeps all transactions busy for one batch. */
+  #resizeWindows(batch: readonly JobAttempt[], durationMs: number): void {
     const singleCount = Math.ceil(limits.batchMs / Math.max(1, durationMs));
 
     for (const [plan, attempts] of Map.groupBy(batch, ({ plan }) => plan)) {
       const count = sharesTransaction(plan, this.#store.isSqlite) ? attempts.length : singleCount;
-      this.#windows.set(plan, Math.max(limits.transactionsMax * count, this.windowOf(plan) >> 1));
+      const halvedWindow = this.windowOf(plan) >> 1;
+      this.#windows.set(plan, Math.max(limits.transactionsMax * count, halvedWindow));
     }
   }
 
   /**
-   * The whole batch has rolled back. A job that may not have caused the failure is repeated alone to find
-   * out.
+   * Handles a batch that has rolled back. If one attempt is clearly the cause, it fails and the others are
+   * repeated together. Otherwise each attempt is repeated in a transaction of its own.
    */
-  #failed(batch: readonly Attempt[], thrower: Attempt | undefined, error: unknown): void {
+  #failed(batch: readonly JobAttempt[], thrower: JobAttempt | undefined, error: unknown): void {
     const suspect = isFromDatabase(error) ? undefined : thrower;
     const blamed = batch.length === 1 ? batch[0] : suspect;
     if (blamed === undefined) {

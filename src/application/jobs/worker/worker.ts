@@ -4,29 +4,29 @@ import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { JobMetrics } from '../metrics.ts';
 import type { QueuePlan } from '../options.ts';
-import type { Schedules } from '../schedules.ts';
-import type { Store } from '../store.ts';
-import type { Attempt } from './attempt.ts';
-import { Lease, Takeover } from './lease.ts';
-import { type AttemptOutcome, release } from './outcomes.ts';
-import { Queue } from './queue.ts';
+import type { ScheduleRunner } from '../schedules.ts';
+import type { JobStore } from '../store.ts';
+import type { JobAttempt } from './attempt.ts';
+import { InstanceLease, LeaseTakeover } from './lease.ts';
+import { type AttemptOutcome, releaseJobs } from './outcomes.ts';
+import { JobQueue } from './queue.ts';
 import { surveyQueues } from './survey.ts';
-import { Transactions } from './transactions.ts';
+import { TransactionRunner } from './transactions.ts';
 
 interface WorkerParts {
-  readonly store: Store;
+  readonly store: JobStore;
   readonly scope: ServiceContext;
   readonly metrics: JobMetrics;
-  readonly schedules: Schedules | undefined;
+  readonly schedules: ScheduleRunner | undefined;
 }
 
 /** Runs the jobs of one instance. One loop makes all claims, so that they share few transactions. */
-export class Worker implements Drainable {
+export class JobWorker implements Drainable {
   readonly #parts: WorkerParts;
-  readonly #queues: ReadonlyMap<string, Queue>;
-  readonly #lease: Lease;
-  readonly #takeover: Takeover;
-  readonly #transactions: Transactions;
+  readonly #queues: ReadonlyMap<string, JobQueue>;
+  readonly #lease: InstanceLease;
+  readonly #takeover: LeaseTakeover;
+  readonly #transactions: TransactionRunner;
   readonly #poller: Poller;
   #surveyAtMs = 0;
   #busyAtMs = 0;
@@ -37,14 +37,18 @@ export class Worker implements Drainable {
   constructor(plans: readonly QueuePlan[], parts: WorkerParts) {
     const { store, scope } = parts;
     this.#parts = parts;
-    this.#lease = new Lease(store, scope, () => {
+
+    this.#lease = new InstanceLease(store, scope, () => {
       for (const attempt of this.#attempts()) this.#drop(attempt, 'The attempt has lost its lease.');
     });
     this.#queues = new Map(
-      plans.map((plan) => [plan.name, new Queue(plan, { ...parts, lease: this.#lease })]),
+      plans.map((plan) => [plan.name, new JobQueue(plan, { ...parts, lease: this.#lease })]),
     );
-    this.#takeover = new Takeover(store, scope);
-    this.#transactions = new Transactions(store, scope.host.clock, (...ended) => this.#ended(...ended));
+
+    this.#takeover = new LeaseTakeover(store, scope);
+    this.#transactions = new TransactionRunner(store, scope.host.clock, (...ended) =>
+      this.#ended(...ended),
+    );
     this.#poller = new Poller(scope, { intervalMs: limits.idlePollMs, status: 'jobs delayed' }, () =>
       this.#tick(),
     );
@@ -61,12 +65,14 @@ export class Worker implements Drainable {
     if (this.#isStarted) this.#poller.within(0);
   }
 
-  /** A job has committed in this instance. */
+  /** Wakes the worker for a job that this instance has just enqueued. */
   added(name: string, dueMs: number): void {
-    const queue = this.#queues.get(name) as Queue;
+    const queue = this.#queues.get(name) as JobQueue;
     const delayMs = dueMs - this.#parts.scope.host.clock.wallMs();
+
     if (delayMs <= 0) queue.hasReady = true;
     else queue.dueMs = Math.min(queue.dueMs, dueMs);
+
     if (this.#isStarted) this.#poller.within(Math.max(0, delayMs));
   }
 
@@ -109,7 +115,7 @@ export class Worker implements Drainable {
     const { scope, schedules } = this.#parts;
     const { clock } = scope.host;
 
-    // A part that fails must not hold up the others.
+    // Errors are collected, so that a failing step or queue does not hold up the others.
     const errors: unknown[] = [];
     const collect = (error: unknown): void => void errors.push(error);
     if (!this.#isStopping) {
@@ -119,9 +125,13 @@ export class Worker implements Drainable {
     for (const queue of this.#queues.values()) await this.#serve(queue).catch(collect);
 
     const holdsJobs = [...this.#queues.values()].some(({ held }) => held.size > 0);
-    if (holdsJobs) this.#busyAtMs = clock.nowMs();
-    else if (this.#isStopping) return this.#onIdle?.();
-    else if (clock.nowMs() - this.#busyAtMs > limits.idleMs) await this.#lease.giveUp();
+    if (holdsJobs) {
+      this.#busyAtMs = clock.nowMs();
+    } else if (this.#isStopping) {
+      return this.#onIdle?.();
+    } else if (clock.nowMs() - this.#busyAtMs > limits.idleMs) {
+      await this.#lease.giveUp();
+    }
 
     if (errors.length > 0) throw errors[0];
     if (!this.#isStopping) this.#scheduleTick();
@@ -140,11 +150,11 @@ export class Worker implements Drainable {
     this.#poller.within(Math.max(0, Math.min(untilDueMs, untilSurveyMs)));
   }
 
-  async #serve(queue: Queue): Promise<void> {
+  async #serve(queue: JobQueue): Promise<void> {
     const { clock } = this.#parts.scope.host;
     const allowsSuspect = queue.hasSuspect && ![...this.#queues.values()].some((each) => each.runsSuspect);
 
-    // A queue that waits for a limit keeps the lease too, or each poll would write a new one.
+    // A queue held back by a limit counts as busy. Otherwise each poll would give up and retake the lease.
     if (queue.hasReady) this.#busyAtMs = clock.nowMs();
     const attempts = await queue.round(this.#roomIn(queue), allowsSuspect);
     if (attempts.length > 0) this.#busyAtMs = clock.nowMs();
@@ -158,22 +168,23 @@ export class Worker implements Drainable {
     }
   }
 
-  #runEffect(attempt: Attempt): void {
+  #runEffect(attempt: JobAttempt): void {
     attempt.run().then(
       () => this.#ended(attempt, { type: 'done' }),
       (error: unknown) => this.#ended(attempt, attempt.failure(error)),
     );
   }
 
-  #roomIn({ plan, busyCount }: Queue): number {
+  #roomIn({ plan, busyCount }: JobQueue): number {
     const window = plan.isTransactional ? this.#transactions.windowOf(plan) : Number.POSITIVE_INFINITY;
     return this.#isStopping ? 0 : Math.min(plan.instanceConcurrency, window) - busyCount;
   }
 
-  #ended(attempt: Attempt, result: AttemptOutcome | 'committed' | 'lost'): void {
+  #ended(attempt: JobAttempt, result: AttemptOutcome | 'committed' | 'lost'): void {
     const queue = this.#queueOf(attempt);
     if (result === 'committed') this.#parts.metrics.ended(queue.plan.name, 'succeeded');
     else if (attempt.revocation !== undefined) return;
+
     if (typeof result === 'string') queue.forget(attempt);
     else queue.end(attempt, result);
     this.#poller.within(0);
@@ -186,51 +197,61 @@ export class Worker implements Drainable {
     const sentMs = clock.nowMs();
 
     this.#surveyAtMs = sentMs + limits.pollMs;
-    const { waiting, beats, owned, contested } = await surveyQueues(
-      store,
-      [...this.#queues.keys()],
-      member,
-    ).catch((error: unknown) => {
+    const names = [...this.#queues.keys()];
+    const survey = await surveyQueues(store, names, member).catch((error: unknown) => {
       this.#takeover.excuse();
       throw error;
     });
-    if (clock.nowMs() - sentMs > limits.outageMs) this.#takeover.excuse();
-    // No instance holds a lease, so none needs a takeover. `poll` may have requested another survey
-    // meanwhile.
-    if (beats.size === 0 && this.#surveyAtMs > 0) this.#surveyAtMs = sentMs + limits.idlePollMs;
+    const { waiting, beats, owned, contested } = survey;
+
+    const wasSlow = clock.nowMs() - sentMs > limits.outageMs;
+    if (wasSlow) this.#takeover.excuse();
+
+    // While no instance holds a lease, no takeover can be needed, and surveys can be less frequent.
+    const isPollRequested = this.#surveyAtMs <= 0;
+    if (beats.size === 0 && !isPollRequested) this.#surveyAtMs = sentMs + limits.idlePollMs;
 
     schedules?.defend(contested);
     for (const { state, name, atMs } of waiting) {
-      const queue = this.#queues.get(name) as Queue;
+      const queue = this.#queues.get(name) as JobQueue;
       if (state === 'ready') queue.hasReady = true;
       else if (state === 'suspect') queue.hasSuspect = true;
       else queue.dueMs = Math.min(queue.dueMs, atMs);
     }
 
     const strays = new Set(owned);
-    for (const attempt of this.#attempts())
-      if (!strays.delete(attempt.job.id)) this.#drop(attempt, 'The job was cancelled or taken over.');
-    // These stray jobs come from a claim whose commit was not confirmed.
-    if (member !== undefined && member === this.#lease.member && strays.size > 0) {
-      const jobs = { ids: [...strays], owner: member, isInterrupted: false };
-      await store.transaction((query) => release(store, query, jobs));
+    for (const attempt of this.#attempts()) {
+      const isStillOwned = strays.delete(attempt.job.id);
+      if (!isStillOwned) this.#drop(attempt, 'The job was cancelled or taken over.');
     }
 
-    if (await this.#takeover.observe(beats)) this.#surveyAtMs = clock.nowMs() + limits.batchMs;
+    // A job that this instance owns without an attempt comes from a claim whose commit was not confirmed.
+    const hasSameLease = member !== undefined && member === this.#lease.member;
+    if (hasSameLease && strays.size > 0) {
+      const jobs = { ids: [...strays], owner: member, isInterrupted: false };
+      await store.transaction((query) => releaseJobs(store, query, jobs));
+    }
+
+    const hasTakenOver = await this.#takeover.observe(beats);
+    if (hasTakenOver) this.#surveyAtMs = clock.nowMs() + limits.batchMs;
   }
 
-  #drop(attempt: Attempt, why: string): void {
-    // A transaction that holds the write lock has itself blocked the heartbeats, and blocks a takeover too.
-    if (this.#transactions.holdsWriteLock(attempt) && !this.#lease.isHeldBy(attempt.owner)) return;
+  #drop(attempt: JobAttempt, why: string): void {
+    // On SQLite, a long transaction blocks the heartbeats and so lets its own lease expire. It blocks a
+    // takeover too, so its attempts may go on.
+    const isBlockingOwnLease =
+      this.#transactions.holdsWriteLock(attempt) && !this.#lease.isHeldBy(attempt.owner);
+    if (isBlockingOwnLease) return;
+
     attempt.revoke(why);
     this.#queueOf(attempt).forget(attempt);
   }
 
-  #attempts(): Attempt[] {
+  #attempts(): JobAttempt[] {
     return [...this.#queues.values()].flatMap(({ held }) => [...held.values()]);
   }
 
-  #queueOf({ plan }: Attempt): Queue {
-    return this.#queues.get(plan.name) as Queue;
+  #queueOf({ plan }: JobAttempt): JobQueue {
+    return this.#queues.get(plan.name) as JobQueue;
   }
 }

@@ -1,0 +1,74 @@
+/** Checks the arguments of `enqueue`, and turns them into the columns of a job's row. */
+import { describeProblems, type encodeInput } from '../../foundation/schema/index.ts';
+import { currentTraceparent } from '../../network/calls/serving/index.ts';
+import type { EnqueueOptions } from '../../storage/database/index.ts';
+import { usageError } from './errors.ts';
+import type { EnqueueSettings, NewJob } from './insert.ts';
+import type { JobType } from './job.ts';
+import { limits } from './limits.ts';
+
+export function enqueueSettingsOf(name: string, options: EnqueueOptions, wallMs: number): EnqueueSettings {
+  const { delayMs, dueAtMs, priority = 0, key, replace, ...others } = options;
+
+  const [unknownOption] = Object.keys(others);
+  if (unknownOption !== undefined)
+    throw usageError(
+      `enqueue has no option ${unknownOption}. It takes delayMs, dueAtMs, priority, key and replace.`,
+    );
+
+  const given = dueAtMs ?? delayMs ?? 0;
+  const dueMs = dueAtMs ?? wallMs + given;
+  const isInvalidTime = !Number.isFinite(given) || Number.isNaN(new Date(dueMs).getTime());
+  const hasBothTimes = dueAtMs !== undefined && delayMs !== undefined;
+  if (isInvalidTime || hasBothTimes)
+    throw usageError(`${name} needs either delayMs or dueAtMs, as a number of milliseconds, not ${given}.`);
+
+  const isValidPriority = Number.isInteger(priority) && Math.abs(priority) <= limits.priorityMax;
+  if (!isValidPriority)
+    throw usageError(
+      `The priority of ${name} must be a whole number within ±${limits.priorityMax}, not ${priority}.`,
+    );
+
+  if (replace && key === undefined)
+    throw usageError(`replace needs the key of the job of ${name} to replace.`);
+
+  const created = Math.floor(wallMs);
+  const isDelayed = dueMs > wallMs;
+  return {
+    name,
+    created,
+    rank: -priority,
+    trace: currentTraceparent() ?? null,
+    state: isDelayed ? 'delayed' : 'ready',
+    due: isDelayed ? Math.ceil(dueMs) : created,
+    key: key === undefined ? null : checkedKeyText(`The key of ${name}`, key),
+  };
+}
+
+export function payloadColumnsOf(
+  { name, group }: JobType,
+  encoded: Awaited<ReturnType<typeof encodeInput>>,
+): Pick<NewJob, 'grp' | 'payload'> {
+  if (encoded.problems !== undefined)
+    throw usageError(
+      `The payload of ${name} does not match its schema: ${describeProblems(encoded.problems)}`,
+    );
+
+  const payload = JSON.stringify(encoded.json);
+  if (payload.length > limits.payloadLengthMax)
+    throw usageError(
+      `The payload of ${name} has ${payload.length} characters, over ${limits.payloadLengthMax}.`,
+    );
+
+  const grp = group ? checkedKeyText(`The group of ${name}`, group(encoded.value as never)) : '';
+  return { payload, grp };
+}
+
+/** Returns a key or a group as the text to store. Throws if the database could not store it. */
+export function checkedKeyText(what: string, value: unknown): string {
+  const text = Number.isFinite(value) ? String(value) : value;
+  const isStorable = typeof text === 'string' && text.isWellFormed() && !text.includes('\0');
+  if (isStorable && text.length <= limits.keyLengthMax) return text;
+
+  throw usageError(`${what} must be a number or a text of up to ${limits.keyLengthMax} characters.`);
+}
