@@ -103,7 +103,8 @@ function enqueuing(start): void {
 
 function keys(start): void {
   it('keeps, replaces or cancels the waiting job', async () => {
-    const shop = await start({ handle: insert });
+    // One at a time: on PostgreSQL, jobs that are due together run in parallel and may commit in any order.
+    const shop = await start({ handle: insert, instanceConcurrency: 1 });
     const later = (n, key, more) => shop.db().enqueue(Work, n, { delayMs: hourMs, key, ...more });
     expect(new Set(await Promise.all(range(5).map(() => later(1, 'kept')))).size).toBe(1);
     await later(-1, 'kept');
