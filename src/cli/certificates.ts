@@ -46,6 +46,6 @@ export function provideIdentity(folder: string, name: string, issuer: KeyPair, k
   mkdirSync(folder, { recursive: true });
   replaceFile(file('tls.key'), key, keyMode);
   replaceFile(file('tls.crt'), cert);
-  // It comes last, because it marks the folder as complete.
+  // `ca.crt` is written last, because it marks the folder as complete.
   replaceFile(file('ca.crt'), issuer.cert);
 }

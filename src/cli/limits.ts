@@ -11,7 +11,10 @@ export const limits = {
   readyHoldMs: 300,
   /** Node's usual inspector port, which `up --inspect` takes if it is free. */
   inspectPort: 9229,
-  /** How often the inspected process moves the shared clock's limit, and how far: less than any timeout. */
+  /**
+   * How often the inspected process extends the time limit of the shared clock, and by how much, which is
+   * less than any timeout.
+   */
   inspectAdvanceMs: 10,
   inspectLeadMs: 40,
   /** An inspected process that stays paused for this long during a shutdown is killed. */
@@ -117,7 +120,10 @@ export const limits = {
   /** Signals that come this close together are one: npm passes Ctrl-C on to a process that got it already. */
   sameSignalMs: 30,
   sameSignalUnderNpmMs: 300,
-  /** How many times a killed guard process is replaced. */
+  /**
+   * How many times the watchdog process that cleans up after a killed `up` is replaced, if it is killed
+   * itself.
+   */
   guardsMax: 10,
   /** How long killed processes are waited for before `up` ends. */
   killWaitMaxMs: 1000,

@@ -19,5 +19,5 @@ function resolve(specifier, context, nextResolve) {
   return nextResolve(specifier, context);
 }
 
-// Hooks of earlier versions change how CommonJS modules load.
+// In earlier Node versions, module hooks change how CommonJS modules load.
 if (Number.parseInt(process.versions.node, 10) >= 26) module.registerHooks({ resolve });

@@ -5,7 +5,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 
-/** The same as in package-lock.json; a test compares them. */
+/** The pinned Node release. It must match package-lock.json, which a test checks. */
 export const pinned = {
   version: '26.10.0',
   packages: {
@@ -71,7 +71,7 @@ export function fetchNode(spec, integrity, folder) {
     staging = fs.mkdtempSync(`${folder}.partial-`);
     const destination = isWindows ? `"${staging}"` : staging;
     const options = ['--prefer-offline', '--ignore-scripts', '--loglevel=error', '--fetch-retries=1'];
-    // In the user's folder, so that the registry settings of their project apply.
+    // npm runs in the user's folder, so that the registry settings of their project apply.
     run('npm', ['pack', spec, ...options, '--pack-destination', destination], { shell: isWindows });
     const [archive] = fs.readdirSync(staging);
     const bytes = fs.readFileSync(path.join(staging, archive));

@@ -1,7 +1,7 @@
 import { HoldfastError } from 'holdfast';
 import type { ApiErrorResponse, OperationRequest } from 'holdfast/api';
 
-/** The barbershop's error body. Of invalid input it has the first problem. */
+/** Builds the barbershop's error body. For invalid input it reports the first problem. */
 export const detailErrorBody = ({ message, fields }: ApiErrorResponse) => ({
   detail: fields?.[0]?.message ?? message,
 });

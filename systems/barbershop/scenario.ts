@@ -68,7 +68,7 @@ export class Shop {
   async book(customer: User, barber: User, hour: number): Promise<number> {
     const wanted = { employee_id: barber.id, starts_at: `2097-01-07T${hour}:00:00Z` };
     for (;;) {
-      // 409: an earlier attempt holds the slot, and may yet be given up.
+      // Status 409 means that an earlier attempt holds the slot, which it may still release.
       await this.send(customer, 'POST /booking/appointments', [201, 409], wanted);
       const { body } = await this.send(customer, 'GET /booking/appointments', [200]);
       const booked = body.find(({ state }: { state: string }) => state === 'requested');
@@ -126,10 +126,10 @@ async function workload({ address }: Simulated) {
     ]);
     assert.equal(own.length, new Set(own).size, `A message arrived twice: ${own}`);
     assert.deepEqual(own, barbers, 'The members of a chat heard different messages.');
-    // 503: it was aborted for another reason.
+    // Status 503 means that the deletion was aborted for another reason.
     await shop.send(stayer, `DELETE /accounts/${stayer.id}`, [409, 503]);
   };
-  // Resolves to whether the deletion was acknowledged. 401 follows one whose response was lost.
+  // Resolves to whether the deletion was acknowledged. A retry after a lost response gets 401.
   const leave = async (customer: User, hour: number, verdict: string, query: string): Promise<boolean> => {
     await visit(customer, hour, verdict);
     const { status } = await shop.send(
@@ -148,7 +148,7 @@ async function workload({ address }: Simulated) {
 }
 
 export default defineScenario({
-  // The warehouse is DuckDB: native code with threads and files of its own.
+  // Analytics is not simulated, because DuckDB is native code with threads and files of its own.
   without: ['analytics'],
   env: { PASSWORD_MEMORY_KIB: '8' },
   workload,

@@ -14,7 +14,10 @@ import { demo } from './demo/demo.ts';
 const retries = {
   /** Clients rely on a 504 after this long. By default a slow attempt of a typed operation keeps running. */
   attemptTimeoutMs: 2_000,
-  /** Clients also rely on these being tried on another instance first. By default only reads are. */
+  /**
+   * Clients also rely on PUT and DELETE being retried on another instance before that timeout. By default
+   * only reads are.
+   */
   idempotent: ['PUT /*', 'DELETE /*'],
 };
 
@@ -59,7 +62,8 @@ export default defineSystem({
       deploy: { volumeGiB: 5, memoryMiB: 768 },
     },
   },
-  // The contracts add a route for each operation. These pass on the rest, such as `/authen/health`.
+  // The contracts add a route for each operation. These routes forward all other paths, such as
+  // `/authen/health`.
   routes: [
     { prefix: '/authen', service: 'authen' },
     { prefix: '/chat', service: 'chat' },

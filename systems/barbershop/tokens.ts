@@ -23,7 +23,10 @@ export const labModeCaller: Caller = { id: 0, userType: 'admin', session: 0 };
 export interface Directory<Who> {
   /** Finds the user whom `X-User` names in lab mode. */
   claimed?(id: number): Promise<Who | undefined>;
-  /** Finds a token's user. A gateway knows which sessions have ended, but a token may also come directly. */
+  /**
+   * Finds a token's user. A gateway rejects the tokens of ended sessions, but a token may also be sent
+   * directly to the service.
+   */
   holder(token: Caller, isDirect: boolean): Promise<Who | undefined>;
   /** Returns the public keys that verify tokens. By default they are fetched from authen. */
   keys?(): Promise<PublicKeys>;

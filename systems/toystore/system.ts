@@ -20,7 +20,7 @@ export default defineSystem({
     },
     toystore: { main: new URL('./front-end/main.ts', import.meta.url), port: 8100, api: Toystore },
   },
-  // The contract adds a route for each operation. This one passes on the aliases and the page.
+  // The contract adds a route for each operation. This route forwards the aliases and the page.
   routes: [{ prefix: '/toystore', service: 'toystore', timeoutMs }],
   commands: [toys, buy, order],
   load,

@@ -60,7 +60,7 @@ export async function writeArchive(
     }
     yield textEntry(checksumsPath, `${JSON.stringify(checksums, null, 2)}\n`);
   }
-  // Services are stopped meanwhile, so speed matters more than size.
+  // Fast compression is used, because the services are stopped while the archive is written.
   await file.writeFile(pipeline(Readable.from(tarBytesOf(all())), createGzip({ level: 1 }), () => {}));
   await file.sync();
 }
@@ -84,7 +84,7 @@ export async function verifyArchive(file: FileHandle, name: string): Promise<Con
   }
 }
 
-/** Its message continues a sentence that begins with the archive's name. */
+/** An invalid archive. The message continues a sentence that begins with the archive's name. */
 class Refusal extends Error {}
 
 /** Passes each store to `read`. It throws for damage only when it gets there, so verify the archive first. */

@@ -18,10 +18,16 @@ interface ComposeService {
   readonly volumes?: readonly { readonly target: string }[];
 }
 
-/** A store is named after the container that reaches it. This one's is a base backup of the primary. */
+/**
+ * Each store in a backup is named after the container that accesses it. This one holds a base backup of the
+ * PostgreSQL primary.
+ */
 const postgres = 'postgres-1';
 const secrets = 'secrets';
-/** While this file is in the volume of the secrets, their container fails, and so nothing else starts. */
+/**
+ * Marks a restore in progress. While it is in the secrets volume, the secrets container fails, so nothing
+ * else starts.
+ */
 const marker = '/data/restoring';
 
 const isPostgres = (name: string): boolean => /^postgres-\d$/.test(name);
@@ -132,7 +138,7 @@ export class ComposeSite implements ProjectDataLocation {
     }
     // Every container waits for the secrets, so a stack without them has never run.
     const hasData = (await this.#secretFiles()).length > 0;
-    // An image that cannot be had must fail before the data is deleted.
+    // Images are checked first, so that an unavailable one fails the restore before any data is deleted.
     const engines = [isPostgres, isRedis].flatMap((isKind) => this.#containers.find(isKind) ?? []);
     for (const container of engines) await this.#run(container, 'true');
     if (stores.includes(postgres)) {

@@ -1,4 +1,5 @@
-// The guard of a backup: it stops the services, and starts them again when the backup asks for that or dies.
+// A helper process that stops the services for a backup, and starts them again when the backup asks for that
+// or dies.
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
@@ -7,7 +8,8 @@ import { limits } from '../limits.ts';
 import type { GuardArguments, GuardReport, PauseCommands } from './pause.ts';
 
 const order = JSON.parse(must(process.argv[2], 'an order')) as GuardArguments;
-// A service manager signals every process of a job that it ends.
+// Signals are ignored, because a service manager signals every process of a job, and this one must still
+// restart the services.
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => {});
 const gone = process.connected ? once(process, 'disconnect') : Promise.resolve();
 
@@ -27,6 +29,7 @@ function run(commands: PauseCommands['stop']): (string | undefined)[] {
 }
 
 await report(run(order.stop).find(Boolean));
-// What starts last needs what starts first, so an earlier command that merely timed out does not matter.
+// Only the last command's result is reported: it depends on the earlier ones, so their timeouts do not matter
+// if it succeeds.
 await report(run(order.start).at(-1));
 rmSync(order.draft, { force: true });

@@ -8,7 +8,10 @@ import { ComposeSite } from './compose-site.ts';
 import type { ProjectDataLocation } from './site.ts';
 import { UpSite } from './up-site.ts';
 
-/** Returns the site that the options select. Prints what is wrong with the config, and then returns none. */
+/**
+ * Returns the data location that the options select. If the config is invalid, prints the problems and
+ * returns undefined.
+ */
 export async function openSite(invocation: Invocation): Promise<ProjectDataLocation | undefined> {
   const { options, folder, environment } = invocation;
   if (options.compose) {

@@ -11,7 +11,10 @@ export interface PauseCommands {
   readonly start: readonly Command[];
 }
 
-/** The argument of the guard process. It deletes `draft`, if that is left when the backup has ended. */
+/**
+ * The argument of the process that stops and restarts the services. It deletes `draft` if that file remains
+ * after the backup.
+ */
 export interface GuardArguments extends PauseCommands {
   readonly draft: string;
 }
@@ -22,8 +25,9 @@ export interface GuardReport {
 }
 
 /**
- * Runs `work` between the commands of a pause. A process in its own session runs both sets, so that they run
- * in order and to the end even if this one is killed. Resolves to what went wrong at the start, if anything.
+ * Runs `work` between the `stop` and `start` commands. A process in its own session runs both sets, so that
+ * they run in order and to the end even if this one is killed. Resolves to the error of the `start` commands,
+ * if any.
  */
 export async function whilePaused(
   order: GuardArguments,

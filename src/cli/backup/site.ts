@@ -5,9 +5,9 @@ import type { PauseCommands } from './pause.ts';
 
 /** Where a project's data is: the data folder of `up`, or the volumes of a Compose stack. */
 export interface ProjectDataLocation extends Pick<Manifest, 'kind' | 'project' | 'services'> {
-  /** How messages refer to it. */
+  /** The name of this location in messages. */
   readonly name: string;
-  /** The services whose database is known to be outside it. */
+  /** The services whose database is known to be outside this location. */
   readonly elsewhere: readonly string[];
   /** Throws a `HoldfastError` if it cannot be backed up now. It stops nothing. */
   planBackup(): Promise<BackupPlan>;
@@ -20,7 +20,10 @@ export interface BackupPlan {
   /** What must be stopped so that all stores are copied in one state. */
   readonly pause: PauseCommands;
   entriesOf(store: string): AsyncIterable<Entry>;
-  /** Undefined if a writer runs. Otherwise a text, which differs from an earlier one if a writer has run. */
+  /**
+   * Returns undefined if a process that writes data is running. Otherwise returns a fingerprint, which
+   * changes if one has run.
+   */
   stoppedState(): Promise<string | undefined>;
 }
 

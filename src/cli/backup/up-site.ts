@@ -29,7 +29,7 @@ import { type BackupPlan, databaseUsersOf, type ProjectDataLocation, type Restor
 /** The folders in the data folder that a backup holds. */
 export const upStores = ['data', 'engines'];
 
-/** It is not compiled, so it lies in `src` in the package too. */
+/** bin.mjs is not compiled, so it is in `src` in the published package too. */
 const bin = fileURLToPath(new URL('../../../src/cli/bin.mjs', import.meta.url));
 
 /** A restore unpacks each store into this folder inside it, since a store may be on another disk. */
@@ -47,7 +47,10 @@ export class UpSite implements ProjectDataLocation {
   readonly elsewhere: readonly string[];
   readonly #folder: string;
   readonly #configFile: string;
-  /** The platform's servers but the gateway. Their data, the telemetry, is neither copied nor replaced. */
+  /**
+   * The platform's servers except the gateway. Their data, which is telemetry, is neither backed up nor
+   * restored.
+   */
   readonly #servers: readonly string[];
 
   constructor({ topology, configFile, dataFolder }: Project, environment: NodeJS.ProcessEnv) {
@@ -185,7 +188,10 @@ export class UpSite implements ProjectDataLocation {
     return names.filter((name) => name !== staging && !this.#servers.includes(name)).sort();
   }
 
-  /** Returns the running `up`. Without one, this process keeps the folder until it ends, so none starts. */
+  /**
+   * Returns the running `up`. If there is none, this process locks the data folder until it exits, so that
+   * none can start.
+   */
   async #findOrClaim(): Promise<ControlClient | undefined> {
     const found = await findRunning(this.#folder);
     if (found.kind === 'running') return found.client;

@@ -8,7 +8,10 @@ export interface Builtin {
   readonly summary: string;
   readonly group: string;
   readonly options?: readonly (readonly [flags: string, summary: string])[];
-  /** Set for every command that is not in `reservedSystems`: a system of its name takes precedence. */
+  /**
+   * Set for every command that is not in `reservedSystems`: a system with the same name takes precedence over
+   * it.
+   */
   readonly yieldsToSystem?: boolean;
   /** Unknown options are arguments, to be passed on to another program. */
   readonly passThrough?: boolean;

@@ -8,7 +8,7 @@ import { notRunningText } from './not-running.ts';
 
 export const run: RunCommand = async ({ dataFolder, out }) => {
   const found = await findRunning(dataFolder);
-  // The requested state already holds.
+  // Nothing is running, so there is nothing to stop.
   if (found.kind === 'nothing' || found.kind === 'dead') return out.line('Nothing runs here.');
   if (found.kind !== 'running') throw failure(notRunningText(found, dataFolder));
   // There is no response if `up` exits first, or was signalled to stop at once.

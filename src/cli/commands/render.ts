@@ -153,7 +153,7 @@ function write(place: string, files: ReadonlyMap<string, string>): void {
   for (const [name, text] of files) writeFileSync(join(place, name), text);
 }
 
-/** The project owns these files once they exist. */
+/** Writes the image's files, except those that the user may have edited. */
 function addMissing(home: string, isCompose: boolean): string[] {
   const missing = [...imageFiles(home)].filter(([name]) => isReplaceable(home, name));
   for (const [name, text] of missing) writeFileSync(join(home, name), text);

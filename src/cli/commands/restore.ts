@@ -9,7 +9,10 @@ import type { ProjectDataLocation } from '../backup/site.ts';
 import { exitCodes, failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
 import { act } from './act.ts';
 
-/** `holdfast restore <file>` restores a backup. With names, which have no dot or slash, it undoes `eject`. */
+/**
+ * `holdfast restore <file>` restores a backup. Given instance or service names, which have no dot or slash,
+ * it undoes `eject` instead.
+ */
 export const run: RunCommand = async (invocation) => {
   const { args, options, folder, out, err } = invocation;
   const isBackup = options.compose || options.yes || options.name || args.some((arg) => /[./\\]/.test(arg));

@@ -16,8 +16,8 @@ const overlapMs = 30_000;
 const newSecret = (): string => randomBytes(32).toString('hex');
 
 /**
- * `holdfast secrets [rotate]`. `DATA_DIR` keeps every secret. Each line of `HOLDFAST_SHARES` names a folder,
- * and a secret that it gets; `identity:orders` stands for that service's certificate.
+ * `holdfast secrets [rotate]`. All secrets are stored in `DATA_DIR`. Each line of `HOLDFAST_SHARES` names a
+ * folder and a secret to copy into it; `identity:orders` stands for that service's certificate.
  */
 export const run: RunCommand = async ({ args: [action], environment, out }) => {
   const { DATA_DIR: home, HOLDFAST_SHARES: shares } = environment;
@@ -44,7 +44,7 @@ export const run: RunCommand = async ({ args: [action], environment, out }) => {
   try {
     distribute();
     if (action === undefined) return;
-    // After an interrupted rotation there are several, and a process may be sending any of them.
+    // After an interrupted rotation there are several keys, and a process may be sending any of them.
     const old = readKeyFile(join(home, keyName));
     const key = newSecret();
     publish([...old, key]);

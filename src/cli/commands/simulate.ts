@@ -80,7 +80,7 @@ function tasksOf(
     named: string | undefined,
     own: Pick<WorkerTask, 'systems' | 'file' | 'system'>,
   ): WorkerTask => {
-    // The URL may have a password in it.
+    // The flags of the replay command. The PostgreSQL URL is not repeated, because it may contain a password.
     const flags = [
       options.config && `--config ${options.config}`,
       options.generated && '--generated',

@@ -6,13 +6,15 @@ export interface Drill {
   readonly name: string;
   /** A description for users. */
   readonly summary: string;
-  /** Some instance can serve requests at all times, so no client may see an error. */
+  /** Whether some instance can serve requests throughout the drill, so that no client may see an error. */
   readonly isSpared: boolean;
   /** The engine that must be running, under `holdfast up --engines`. */
   readonly engine?: EngineName;
-  /** It runs the clients of the system's `transactions` in place of the usual ones. */
+  /** Whether the drill runs the clients of the system's `transactions` instead of the usual ones. */
   readonly isTransactional?: boolean;
-  /** It only kills, stops, pauses and restarts instances, which Compose can do too. */
+  /**
+   * Whether the drill only kills, stops, pauses and restarts instances, so that it also works under Compose.
+   */
   readonly isPortable?: boolean;
   isFor(system: ResolvedSystem, topology: Topology): boolean;
   run(target: DrillTarget): Promise<void>;

@@ -39,7 +39,8 @@ export async function runDrill(options: DrillOptions): Promise<DrillEnd> {
   const lost = await client.drills.hold({ drill: drill.name, system: system.name });
   const running = new RunningDrill(options, AbortSignal.any([lost, interrupted]));
   const [outcome] = await Promise.allSettled([running.run()]);
-  // Once the hold is lost, another client's drill may be running, which must not be stopped.
+  // Once this client has lost control of its drill, another client's drill may be running, which must not be
+  // stopped.
   const isLost = lost.aborted;
   const stopped = isLost ? undefined : await client.drills.stop().catch(() => undefined);
   if (outcome.status === 'fulfilled') return { kind: 'judged', report: outcome.value };
@@ -281,7 +282,10 @@ class RunningDrill {
   }
 }
 
-/** For operations that cannot be cancelled. It goes first in a race, since its error is the clearest. */
+/**
+ * Rejects when the signal aborts, to race against operations that cannot be cancelled. List it first in the
+ * race, since its error is the clearest.
+ */
 function whenAborted(signal: AbortSignal): Promise<never> {
   return new Promise((_, reject) => {
     if (signal.aborted) reject(signal.reason);

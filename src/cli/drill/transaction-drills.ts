@@ -72,7 +72,7 @@ async function interrupt(
   await within(target, isPrepared, `No transaction was prepared at ${voter}`);
   await harm();
   const brokenAtMs = performance.now();
-  // It is not paused any more if it was killed too.
+  // Resuming fails if the participant was killed too, and then it is no longer paused anyway.
   await target.act('resume', [last]).catch(() => {});
   await recovery?.();
   await target.heal();

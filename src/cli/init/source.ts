@@ -7,9 +7,9 @@ import { type ProjectFiles, packageFolder } from './project.ts';
 const archive = 'vendor/holdfast.tgz';
 
 /**
- * Returns where a new project gets Holdfast from, and adds what that needs to `files`. It is never a version,
- * because the package of this name on npm is another. A copy in the project installs with every package
- * manager, and inside an image build. A checkout is linked instead.
+ * Returns the dependency specifier for Holdfast in a new project, and adds the files that it needs to
+ * `files`. It is never a version, because the npm package of this name is a different one. A copy in the
+ * project installs with every package manager, and inside an image build. A git checkout is linked instead.
  */
 export function addOwnSource(files: ProjectFiles): string {
   if (!packageFolder.includes(`${sep}node_modules${sep}`)) return `file:${resolve(packageFolder)}`;

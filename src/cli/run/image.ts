@@ -5,7 +5,7 @@ import type { Topology } from '../../operations/topology/index.ts';
 import { type Monorepo, monorepoOf, readPackageManifest } from '../init/monorepo.ts';
 import { packageFolder } from '../init/project.ts';
 
-/** What the official Node image has. */
+/** The programs that the official Node image has. */
 const basePrograms = ['node', 'npm', 'npx', 'sh', 'bash', 'holdfast'];
 
 const template = (name: string): string => readFileSync(join(packageFolder, 'templates', name), 'utf8');

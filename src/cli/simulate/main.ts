@@ -78,7 +78,10 @@ async function simulate(source: ScenarioSource | undefined, warning?: string): P
   await withSimulation(options, replay, (simulation) => obey(simulation, warning));
 }
 
-/** A release often extends its scenario by what only it can do. */
+/**
+ * Falls back to the old release's scenario, because the new one often uses features that the old release
+ * lacks.
+ */
 async function fallBackToOldScenario(error: unknown): Promise<void> {
   const source = error instanceof OldReleaseFails ? await scenarioIn(task.olderConfig) : undefined;
   if (source === undefined) throw error;

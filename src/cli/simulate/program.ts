@@ -20,7 +20,7 @@ export function programTask({ args: [scenario], options, folder }: Invocation): 
       'Say how the program is called: --requests <file.har>, --openapi <file>, or a scenario.',
     );
   }
-  // An application's DATABASE_URL may be that of production.
+  // `--postgres` needs an explicit URL here, because an application's DATABASE_URL may be that of production.
   if (postgres === true)
     throw new UsageError('With --program, --postgres needs a URL. Without it a private server is used.');
 

@@ -30,7 +30,10 @@ interface PoolOptions {
 export class WorkerPool {
   readonly #options: PoolOptions;
   readonly #startMs = Date.now();
-  /** The orders to give before the next seed. A worker that finds PostgreSQL full returns its order. */
+  /**
+   * The instructions to send before the next seed. A worker that gets no PostgreSQL connection puts its
+   * instruction back.
+   */
   readonly #waiting: (ExploreInstruction | number)[];
   /** Resolves when the exploration that is running has ended. */
   #exploring: PromiseWithResolvers<void> | undefined;
@@ -49,7 +52,8 @@ export class WorkerPool {
   /** Resolves to the text of the first failure of a seed or a worker, if there is one. */
   async run(): Promise<string | undefined> {
     const { workers, count } = this.#options.schedule;
-    // Workers that find PostgreSQL full give up. If that leaves work, half as many workers take it.
+    // A worker that gets no PostgreSQL connection gives up. If work remains, it is retried with half as many
+    // workers.
     for (let size = Math.min(workers, count || 1); this.#hasWork(); size = Math.ceil(size / 2)) {
       const keepWorking = async (): Promise<void> => {
         while (this.#hasWork() && (await this.#runWorker(size === 1)));

@@ -12,7 +12,7 @@ export interface DrillControl {
   readonly key: string;
   readonly port: number;
   readonly client: DrillClient;
-  /** What `up` would log. */
+  /** The lines that `up` would log. */
   readonly said: readonly string[];
   close(): void;
 }

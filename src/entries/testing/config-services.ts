@@ -17,7 +17,7 @@ export async function startConfig(
   await services.startTogether(async ({ host, environment, dataFolder, databaseFor }) => {
     const served = await ServedProcess.start({
       ...project,
-      // A test runs every service itself, also those that a deployment runs separately.
+      // A test runs all services in its own process, including those that a deployment runs separately.
       topology: { ...project.topology, serve: undefined },
       ...{ host, environment, dataFolder, databaseFor },
       address: { host: '127.0.0.1', port: 0 },

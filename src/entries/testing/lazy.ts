@@ -1,4 +1,5 @@
-// Each of these loads servers or drivers, which a scenario file does not need.
+// These functions load their modules on first use, because a scenario file needs none of the servers or
+// drivers.
 
 import type * as services from '../../application/api/testing/index.ts';
 import type * as scenario from '../../operations/scenario/index.ts';

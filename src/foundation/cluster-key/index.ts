@@ -13,7 +13,7 @@ export const isClusterKey = (key: string): boolean => /^[\x21-\x7e]{1,512}$/.tes
 
 type Keys = readonly [string, ...string[]];
 
-/** Every key that this process has had. Code that still holds an old one gets the current keys for it. */
+/** Every key that this process has had. Code that passes an old key gets the current keys in its place. */
 const given = new Set<string>();
 let current: Keys | undefined;
 let file: string | undefined;

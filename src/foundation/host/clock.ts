@@ -1,4 +1,4 @@
-/** Time as a port. Nothing outside a host reads a clock or sets a timer. */
+/** The interface for time. Only a `Host` implementation reads the system clock or sets a system timer. */
 export interface Clock {
   /** Monotonic milliseconds since an arbitrary start, with fractions. Never goes back. */
   nowMs(): number;

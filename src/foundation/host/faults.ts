@@ -7,7 +7,8 @@ import { limits } from './limits.ts';
  */
 export type Fault =
   /**
-   * Calls to a service, to one instance, or all: held back, or dropped as if the connection had been cut.
+   * Delays calls, or drops them as if the connection had been cut. It targets a service, an instance, or all
+   * calls.
    */
   | {
       readonly kind: 'call';

@@ -11,6 +11,6 @@ export interface Host {
   readonly network: Network;
   readonly disk: Disk;
   readonly faults: Faults;
-  /** Code that would use real sockets or files beside these ports must not run on such a host. */
+  /** True in the simulator, where code must not bypass these interfaces to use real sockets or files. */
   readonly isSimulated?: boolean | undefined;
 }

@@ -31,15 +31,17 @@ export type ListenOutcome =
   | { readonly ok: false; readonly failure: NetworkFailure };
 
 export interface Listener {
-  /** The address in use, its port never 0. */
+  /** The bound address, with the actual port if 0 was requested. */
   readonly address: Address;
-  /** Accepts no more; open connections stay. `done` is called, later, when the port is free again. */
+  /**
+   * Stops accepting connections; open ones stay. `done` is called asynchronously when the port is free again.
+   */
   close(done?: () => void): void;
 }
 
 /**
- * Each is called in the order things happened, never inside a call to the connection; `closed` is the last
- * and comes exactly once.
+ * The handlers are called in the order of the events, and never inside a call to the connection. `closed` is
+ * called last, exactly once.
  */
 export interface ConnectionHandlers {
   /**
@@ -48,7 +50,7 @@ export interface ConnectionHandlers {
   opened?(): void;
   /** Bytes in the order they were written. The array is the receiver's to keep. */
   received(bytes: Uint8Array): void;
-  /** Comes only after `write` has returned false: what was queued has left, and writing may go on. */
+  /** Called when the write queue has emptied after `write` returned false. Writing may continue. */
   drained?(): void;
   /**
    * The other side will write no more: it called `end`, or its process is gone. So a protocol must mark its
@@ -56,8 +58,8 @@ export interface ConnectionHandlers {
    */
   ended?(): void;
   /**
-   * Without a failure: both sides ended, or this side destroyed it. With one, an unknown part of what was
-   * written is lost.
+   * Called without a failure if both sides ended or this side destroyed the connection. After a failure, an
+   * unknown part of the written data is lost.
    */
   closed(failure?: NetworkFailure): void;
 }

@@ -204,7 +204,7 @@ export class MemorySocket extends Duplex {
     this.bytesRead += length;
     this.#idleTimer?.refresh();
 
-    // The reader may ask for more before it returns.
+    // Cleared first, because the reader may ask for more bytes while it is being given these.
     this.#wantsBytes = false;
     const wantsMore = onread && buffer ? onread.callback(length, buffer) : this.push(bytes);
     this.#wantsBytes ||= wantsMore !== false;

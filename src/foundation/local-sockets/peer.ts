@@ -4,7 +4,7 @@ export interface LocalPeer {
   readonly service: string;
   /** The `host:port` that the caller dialled. */
   readonly authority: string;
-  /** Whether the config has `serviceIdentity`, under which a list of callers that is not given is empty. */
+  /** Whether the config has `serviceIdentity`, under which an omitted list of callers allows none. */
   readonly hasIdentity: boolean;
 }
 

@@ -48,7 +48,7 @@ function datePathsOf(issue: Issue, parent: unknown): Path[] {
   if (/\bdate\b/i.test(String(issue.expected)) && dateOf(value) !== undefined) return [path];
   const branches = Array.isArray(issue.errors) ? issue.errors : [issue.issues ?? []];
   const found = branches.map((issues: readonly Issue[]) => issues.map((each) => datePathsOf(each, value)));
-  // The branch that the value belongs to has no other issues.
+  // Picks the union branch in which every issue is about a date.
   const best = found.find((branch) => branch.every((paths) => paths.length > 0));
   return (best ?? found.flat()).flat().map((rest) => [...path, ...rest]);
 }

@@ -10,7 +10,9 @@ export type InputOf<S> = S extends Schema ? StandardSchemaV1.InferInput<S> : Not
 /** What a schema yields; `void` if there is no schema. */
 export type OutputOf<S> = S extends Schema ? StandardSchemaV1.InferOutput<S> : Nothing;
 
-/** Unlike `undefined`, it lets a caller omit an argument and a function omit its `return`. */
+/**
+ * The `void` type. Unlike `undefined`, it lets a caller omit an argument and a function omit its `return`.
+ */
 type Nothing = ReturnType<() => void>;
 
 export interface FieldProblem {
@@ -44,7 +46,7 @@ export const problemAt = (path: Path, message: string): FieldProblem => ({
 /** Formats the first few problems as one line. */
 export function describeProblems(problems: readonly FieldProblem[]): string {
   const shown = problems.slice(0, 5).map(({ field, message }) => {
-    // Callers begin their messages with the same words as zod.
+    // Drops zod's "Invalid input" prefix, because callers begin their own messages with it.
     const text = message.replace(/^Invalid input(: |$)/, '') || 'does not match';
     return field ? `${field}: ${text}` : text;
   });

@@ -18,7 +18,7 @@ export class ByteWriter {
   #bytes: Buffer;
   #length = 0;
   #slab: Buffer = emptyBuffer;
-  /** How much of the slab is taken. */
+  /** The number of bytes of the slab that are in use. */
   #slabEnd = 0;
 
   constructor(capacity = 256) {
@@ -55,7 +55,7 @@ export class ByteWriter {
     this.#length += this.#bytes.write(text, this.#length, bytes, 'utf8');
   }
 
-  /** The 16 hexadecimal digits of an incarnation or node, as 8 bytes. */
+  /** Writes an incarnation id or node id, given as 16 hexadecimal digits, as 8 bytes. */
   id(hex: string): void {
     this.#reserve(8);
     this.#bytes.set(idsWritten.bytesOf(hex), this.#length);

@@ -41,7 +41,8 @@ function textOf(thrown: unknown): string {
     const items = thrown.slice(0, causesMax).map((each) => (Array.isArray(each) ? '[...]' : textOf(each)));
     return items.join(', ');
   }
-  // Its URL is left out: it may hold a token. Naming the global `Response` would load all of fetch.
+  // A Response's URL is left out, because it may hold a token. Naming the global `Response` would load all of
+  // fetch.
   if (Reflect.get(thrown, Symbol.toStringTag) === 'Response') return `HTTP status ${thrown.status}`;
   // Some SDKs throw the body of a response, which may have the details under `error`.
   const { message, code } = isObject(thrown.error) && !('message' in thrown) ? thrown.error : thrown;

@@ -1,5 +1,5 @@
 /**
- * The one error class of the platform's edges. The codes are gRPC's sixteen canonical status codes
+ * The codes of `HoldfastError`. They are gRPC's sixteen canonical status codes
  * (google.rpc.Code); an error crosses HTTP and gRPC without changing its meaning.
  */
 export type ErrorCode =

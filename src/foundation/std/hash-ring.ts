@@ -1,6 +1,9 @@
 import { hash32 } from './hash.ts';
 
-/** Points a member of weight 1 has on the ring: shares then differ by about a tenth. */
+/**
+ * The number of ring points for a member of weight 1. With this many, members' shares differ by about a
+ * tenth.
+ */
 const pointsPerMember = 160;
 const weightMax = 4;
 

@@ -8,7 +8,8 @@ export const keyHeader = 'x-holdfast-key';
 export const allowedOriginHeader = 'x-holdfast-allowed-origin';
 
 /**
- * Names the user for whom a service calls, as base64url of JSON. It counts only beside the cluster key.
+ * Names the user on whose behalf a service calls, as base64url of JSON. It is trusted only with the cluster
+ * key.
  * @internal
  */
 export const userHeader = 'x-holdfast-user';

@@ -74,7 +74,7 @@ export class FileDestination implements LogDestination {
   #sending: Buffer | undefined;
   #sent = 0;
   #retry: NodeJS.Timeout | undefined;
-  /** Runs after a write of a busy log. The lines that arrive until it ends share the next write. */
+  /** The timer that delays the next write when the log is busy, so that lines are batched. */
   #pause: NodeJS.Timeout | undefined;
   #second = { startMs: 0, writes: 0 };
   #dropped = 0;

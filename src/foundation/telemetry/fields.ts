@@ -24,7 +24,7 @@ const secretNames = new Set([
 
 export const redacted = '[redacted]';
 
-/** Fields that hold an address, in whose query a secret may stand. */
+/** Fields that hold a URL or path, whose query string may contain a secret. */
 const addressNames = new Set(['endpoint', 'path', 'url', 'error', 'stack']);
 const secretInQuery = /([?&](?:ticket|token|access_token|password|key|secret)=)[^&\s"#]*/gi;
 

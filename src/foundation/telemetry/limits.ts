@@ -12,9 +12,12 @@ export const limits = {
   logEntriesMax: 100,
   /** The most field names whose secrecy verdict and JSON form are cached. */
   fieldNamesKnownMax: 1_000,
-  /** Writes in a second that no pause follows, so that no line of a quiet process waits for a timer. */
+  /** This many writes per second are made without a delay, so that a quiet process logs at once. */
   logPromptWritesPerS: 50,
-  /** The pause after a further write, which wakes a thread and the reader. Skipped if so much is waiting. */
+  /**
+   * Further writes are batched for this long, because each wakes a thread and the reader. The pause is
+   * skipped once `logPausedCharsMax` characters are waiting.
+   */
   logPauseMs: 10,
   logPausedCharsMax: 32 * 1024,
   /** The delay before retrying a destination that accepts no more bytes. */
@@ -33,12 +36,15 @@ export const limits = {
   remarkablePerSMax: 100,
   /** Calls that one request remembers for its trace. */
   callsPerRequestMax: 100,
-  /** Spans or log records serialised as one row, which blocks the event loop for under a millisecond. */
+  /**
+   * Spans or log records serialised together into one string (a row). This many block the event loop for
+   * under a millisecond.
+   */
   recordsInRowMax: 256,
-  /** Rows waiting to be exported. Beyond this the oldest is dropped. */
+  /** Rows of serialised records that may wait for export. Beyond this the oldest is dropped. */
   rowsWaitingMax: 32,
   recordsWaitingCharsMax: 16 * 1024 * 1024,
-  /** Rows are sent together until a request has so many characters. */
+  /** Rows of serialised records are added to an export request until it has this many characters. */
   requestChars: 512 * 1024,
   /** Requests up to this size, which is almost all, use pooled buffers. */
   requestBytesKeptMax: 1024 * 1024,

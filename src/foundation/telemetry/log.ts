@@ -33,7 +33,7 @@ export interface Logger {
   warn(phrase: string, fields?: LogFields): void;
   error(fields: LogFields): void;
   error(phrase: string, fields?: LogFields): void;
-  /** The process is about to end because of this. */
+  /** Logs the reason why the process is about to exit. */
   fatal(fields: LogFields): void;
   fatal(phrase: string, fields?: LogFields): void;
   /** A logger whose lines all carry these fields too, after those of this one. */

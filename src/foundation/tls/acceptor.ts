@@ -63,7 +63,9 @@ export class TlsAcceptor {
     this.#server.emit('connection', socket);
   }
 
-  /** A member's session is never resumed, so that every connection has its certificate checked. */
+  /**
+   * A cluster member's TLS session is never resumed, so that every connection has its certificate checked.
+   */
   #contextOptions(): TlsOptions {
     const { pem } = this.#credentials;
     return pem.ca === undefined ? pem : { ...pem, secureOptions: nodeCrypto().constants.SSL_OP_NO_TICKET };

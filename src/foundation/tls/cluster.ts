@@ -2,7 +2,9 @@ import { HoldfastError } from '../std/index.ts';
 import { CertificateFiles } from './files.ts';
 import { identityIn, noIdentityText } from './identity.ts';
 
-/** Members send it as the server name (SNI), by which a public port tells them from other clients. */
+/**
+ * Cluster members send this server name (SNI), by which a public port distinguishes them from other clients.
+ */
 export const clusterServerName = 'cluster.holdfast.internal';
 
 /** Mutual TLS between the members of a cluster; see docs/decisions/0029-tls.md. */

@@ -42,7 +42,7 @@ export function dial({ host, port, isHttps }: Peer, options: DialOptions = {}): 
     const why = describeRefusal(socket.authorizationError, error.message);
     error.message = `its ${describeCertificate(certificate)} is refused: ${why}`;
   });
-  // The peer would close the connection without saying why.
+  // An expired certificate is reported here, because the peer would close the connection without saying why.
   const expiry = cluster && expiryErrorOf(cluster.files.current.certificate, cluster.files.paths.cert);
   return expiry ? socket.destroy(expiry) : socket;
 }

@@ -23,7 +23,10 @@ export function identityIn({
 
 export const noIdentityText = `it does not have exactly one DNS name such as ${identityHost('orders')}`;
 
-/** A property, because HTTP/2 shows its socket only through a proxy. */
+/**
+ * The peer's identity is stored as a property of the socket, because HTTP/2 exposes its socket only through a
+ * proxy.
+ */
 const peer = Symbol('identity of the peer');
 
 type Identified = { [peer]?: string | undefined };

@@ -7,7 +7,7 @@ import { threadId } from 'node:worker_threads';
 // One entry for each source file, beside Node's cache of compiled code. A cache that cannot be read or
 // written, as in a container with a read-only disk, only costs time.
 
-/** Raise it with any change to what an entry holds. */
+/** Increase this whenever the format of a cache entry changes. */
 const formatVersion = 4;
 
 const packageFolder = fileURLToPath(new URL('../../..', import.meta.url));
@@ -36,7 +36,7 @@ export function writeCached(file: string, value: object): void {
     writeFileSync(partial, JSON.stringify(value));
     renameSync(partial, entry);
   } catch {
-    // The next process compiles the file again.
+    // A failed cache write is harmless: the next process compiles the file again.
   }
 }
 

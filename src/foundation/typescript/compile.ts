@@ -10,7 +10,10 @@ export interface CompiledSource {
   readonly fingerprint: string;
   readonly code: string;
   readonly shape: ModuleShape;
-  /** Its shape with the types removed and nothing else. Absent if it has syntax that Node cannot run. */
+  /**
+   * The module's imports and exports after plain type stripping. Absent if it has syntax that Node cannot
+   * run.
+   */
   readonly strippedShape?: ModuleShape | undefined;
   /** The transformer's options as JSON. Absent if removing the types was enough, which moves no code. */
   readonly options?: string;
@@ -20,11 +23,17 @@ const compiledFiles = new Map<string, CompiledSource>();
 
 export const compiledEarlier = (file: string): CompiledSource | undefined => compiledFiles.get(file);
 
-/** Whether Node could run the file without the loader, and so decides what it means. */
+/**
+ * Whether Node could run the file without the loader, in which case Node's semantics apply instead of
+ * `tsc`'s.
+ */
 export const isForNode = (file: string, { strippedShape }: CompiledSource): boolean =>
   strippedShape !== undefined && resolvesWithoutLoader(file, strippedShape);
 
-/** Compiles a file, unless this process or an earlier one has. Throws a `SyntaxError` with the place. */
+/**
+ * Compiles a file, unless this process or an earlier one has. Throws a `SyntaxError` with the source
+ * position.
+ */
 export function compileSource(file: string, text: string): CompiledSource {
   const source = text.replace(/^\uFEFF/, '');
   const fingerprint = fingerprintOf(source);

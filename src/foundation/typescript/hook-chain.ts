@@ -1,8 +1,8 @@
 import { createRequire, registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
-// Node offers no way to ask its hooks a question. The newest hook runs first, so a temporary one can pass
-// another question down the chain, and take the answer.
+// Node has no API for calling its module hooks directly. The newest hook runs first, so a temporary hook can
+// catch an import of this specifier, pass the real request down the chain, and capture the result.
 
 const probe = 'holdfast:probe';
 
@@ -12,7 +12,7 @@ export function resolveThroughHooks(specifier: string, parentFile: string): stri
   let isAsked = false;
   const hooks = registerHooks({
     resolve(given, context, next) {
-      // A later call comes from a hook that loads a library of its own.
+      // Only the first call is the probe. A later call comes from a hook that loads a library of its own.
       const question = isAsked ? context : { ...context, parentURL };
       isAsked = true;
       return next(given, question);

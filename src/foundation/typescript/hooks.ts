@@ -44,7 +44,10 @@ type Resolved = ReturnType<ResolveHookSync>;
 const isImport = ({ conditions }: { conditions: Iterable<string> }): boolean =>
   [...conditions].includes('import');
 
-/** In a file for `tsc`, `paths` come first. Otherwise only what Node cannot find is searched for. */
+/**
+ * In a file written for `tsc`, the tsconfig's `paths` take precedence. In other files, the loader searches
+ * only for what Node cannot resolve.
+ */
 function resolveFrom(parent: string, specifier: string, askNode: () => Resolved): Resolved {
   const resolvedTo = (file: string): Resolved => {
     markSearched(file);
@@ -71,8 +74,8 @@ function resolveFrom(parent: string, specifier: string, askNode: () => Resolved)
 }
 
 /**
- * Once there is a hook, some versions before 26 give an imported CommonJS module a `require` without `cache`
- * and `extensions`. This format of theirs makes them load it as usual.
+ * Once a hook is registered, some Node versions before 26 give an imported CommonJS module a `require`
+ * without `cache` and `extensions`. Returning this internal format makes them load the module as usual.
  */
 const importedScriptFormat = Number.parseInt(process.versions.node, 10) < 26 ? 'commonjs-sync' : 'commonjs';
 

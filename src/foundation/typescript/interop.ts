@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Binding, ModuleRequest, ModuleShape } from './shape.ts';
 
-// What bundlers and CommonJS allow an import to do, and Node's ES modules do not.
+// This file emulates the kinds of import that bundlers and CommonJS allow, and Node's ES modules do not.
 
 const facadeQuery = '?holdfast-names=';
 
@@ -11,7 +11,10 @@ const commonJsValues: Readonly<Record<string, string>> = {
   __filename: 'import.meta.filename',
 };
 
-/** Declares what a file that was written to be compiled to CommonJS expects. It adds no line. */
+/**
+ * Returns declarations of the CommonJS globals, such as `require`, that the file uses. They add no line
+ * break.
+ */
 export function commonJsPrelude({ commonJsNames }: ModuleShape, isInModulePackage: boolean): string {
   if (isInModulePackage) return '';
   return commonJsNames.map((name) => `var ${name} = ${commonJsValues[name]};`).join('');

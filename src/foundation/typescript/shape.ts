@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import type * as Acorn from 'acorn';
 
-/** What a module imports and exports, with places in its JavaScript. */
+/** What a module imports and exports, with their positions in its JavaScript. */
 export interface ModuleShape {
   readonly hasModuleSyntax: boolean;
   readonly requests: readonly ModuleRequest[];
@@ -9,9 +9,12 @@ export interface ModuleShape {
   readonly exports: readonly string[];
   /** The specifiers of its `export * from`. */
   readonly exportsAllOf: readonly string[];
-  /** Those of `require`, `__dirname` and `__filename` that it uses, and neither declares nor tests for. */
+  /**
+   * Those of `require`, `__dirname` and `__filename` that the module uses, and neither declares nor tests
+   * for.
+   */
   readonly commonJsNames: readonly string[];
-  /** Its default export is a name that it does not declare, and so may be a type. */
+  /** Whether the default export is a name that the module does not declare, and so may be a type. */
   readonly exportsUndeclared: boolean;
   readonly hasClassFields: boolean;
 }
@@ -36,7 +39,7 @@ export interface Binding {
   readonly exportedAs: readonly string[];
   /** For `import * as name`, the properties that the code reads from it. */
   readonly members?: readonly string[];
-  /** Its entries in lists of imports and exports. */
+  /** The source ranges of this binding in import and export lists. */
   readonly ranges: readonly Range[];
 }
 
@@ -125,7 +128,10 @@ function isScript(code: string): boolean {
   }
 }
 
-/** Adds each identifier that may be a variable to `names`. Scopes are ignored, which errs towards keeping. */
+/**
+ * Adds each identifier that may be a variable to `names`. Scopes are ignored, so an import may be kept
+ * unnecessarily but is never dropped wrongly.
+ */
 function collectNames(node: Acorn.AnyNode, names: Set<string>, uses: Uses): void {
   if (node.type === 'ImportDeclaration' || node.type === 'ExportSpecifier') return;
   uses.kinds.add(node.type);

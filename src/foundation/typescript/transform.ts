@@ -45,7 +45,10 @@ export function transform(file: string, source: string, options: object): string
   }
 }
 
-/** Turns SWC's report into an error whose stack begins as Node's do: the place, the line and a caret. */
+/**
+ * Turns SWC's report into an error whose stack begins as Node's do: the position, the source line and a
+ * caret.
+ */
 function syntaxError(file: string, report: string): SyntaxError {
   const message = /^\s*[x×] (.*)/m.exec(report)?.[1] ?? report.trim();
   const [, line, text, indent] = /^ *(\d+) [|│] (.*)\n *[:·] ([^^\n]*)\^/m.exec(report) ?? [];

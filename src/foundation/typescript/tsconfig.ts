@@ -49,7 +49,7 @@ function nearestTsconfig(folder: string): string | undefined {
   return nearest.get(folder);
 }
 
-/** A look at the text saves most projects from loading the library. */
+/** A text search for the setting, which saves most projects from loading the tsconfig parser. */
 function maySet(tsconfig: string, setting: RegExp): boolean {
   const text = texts.get(tsconfig) ?? readFileSync(tsconfig, 'utf8');
   texts.set(tsconfig, text);

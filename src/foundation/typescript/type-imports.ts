@@ -24,7 +24,7 @@ export function withoutTypeImports(file: string, compiled: CompiledSource): stri
       return [start, followingComma.test(code) ? followingComma.lastIndex : end];
     };
 
-    // An import that is written for Node runs its module, as it does in Node.
+    // In a file written for Node, an import is kept so that its module still runs, as it would in Node.
     const namesType = ({ imported }: Binding): boolean =>
       imported !== '*' && kindOf(imported, specifier, file, new Set()) === 'type';
     const isKept = (): boolean =>
@@ -100,7 +100,7 @@ function targetOf(specifier: string, parent: string): string | undefined {
     if (!isAbsolute(id) || /[\\/]node_modules[\\/]/.test(id)) return undefined;
     return findFile(id) ?? findFile(`${resolve(dirname(parent), specifier).replace(/\.js$/, '')}.d.ts`);
   } catch {
-    // Linking reports it.
+    // Node reports the unresolved import when it links the module.
     return undefined;
   }
 }

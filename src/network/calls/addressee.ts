@@ -18,8 +18,9 @@ export const addresseeHeader = 'x-holdfast-service';
 export const addresseeMetadata = (service: string): { readonly named: string } => ({ named: service });
 
 /**
- * @internal Undefined for a fixed address. A caller may know an instance by a name of its own, so the
- * registered one comes first.
+ * Returns the value of the addressee header, or undefined for a fixed address. The registered service name
+ * takes precedence, because a caller may know the service by an alias.
+ * @internal
  */
 export const addresseeOf = (service: string, instance: Instance): string | undefined =>
   isRegistered(instance)

@@ -22,7 +22,7 @@ export interface FetchInit extends RequestInit {
 }
 
 interface LastingResponse {
-  /** Whether `timeoutMs` ends when a streamed body begins, instead of covering it. */
+  /** If true, `timeoutMs` stops applying once a streamed response body begins. */
   readonly mayLast?: boolean | undefined;
   /** @internal As in `RequestOptions`. */
   readonly defaultTimeoutMs?: number | undefined;
@@ -65,7 +65,7 @@ export interface RequestOptions extends ResponsePreferences {
   readonly signal?: AbortSignal | undefined;
   /** The request this call belongs to; by default the one being handled. */
   readonly context?: CallContext | undefined;
-  /** @internal In place of `callTimeoutMs`, for a call with no `timeoutMs` and no inherited deadline. */
+  /** @internal Replaces `callTimeoutMs` for a call with no `timeoutMs` and no inherited deadline. */
   readonly defaultTimeoutMs?: number | undefined;
   /** @internal Set by typed clients: the call uses a link to an instance that offers one. */
   readonly link?: LinkRequestOptions | undefined;
@@ -84,7 +84,7 @@ export interface Calls {
    */
   request(service: string, options: RequestOptions): Promise<CallResponse>;
   /**
-   * `fetch` for code that has it: the URL's host is the service, `http://echo-a/echo?msg=hi`. It follows
+   * A drop-in replacement for `fetch`. The URL's host is the service, `http://echo-a/echo?msg=hi`. It follows
    * redirects within the service, decompresses, and streams long responses. Failures are HoldfastErrors.
    */
   fetch(input: string | URL | Request, init?: FetchInit): Promise<Response>;
@@ -110,7 +110,7 @@ export interface Calls {
   adopt(policies: Readonly<Record<string, UpstreamPolicy>>): void;
   /** Returns the gRPC connections that all calls of this process share, for a custom transport. */
   grpcConnections(): Promise<GrpcConnections>;
-  /** @internal For the gateway. It is undefined if links are off. */
+  /** @internal Forwards a gateway's request over a link. It is undefined if links are disabled. */
   readonly forward?: LinkConnections['forward'] | undefined;
   /** @internal Classifies a request by its own `idempotent`, the policy's routes, and its method. */
   repeatability(service: string, method: string, path: string, idempotent?: boolean): Repeatability;

@@ -88,7 +88,7 @@ class ProcessCalls implements Calls, Caller {
     });
   }
 
-  /** Bound, because libraries take a `fetch` function as an option. */
+  /** An arrow function, so that it keeps `this` when it is passed to a library as its `fetch` option. */
   readonly fetch = (input: string | URL | Request, init?: FetchInit): Promise<Response> => {
     return callAsFetch(this, input, init, (service, options, { mayLast, silenceMs }) => {
       return new Promise((resolve, reject) => {

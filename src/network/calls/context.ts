@@ -130,7 +130,9 @@ export type StartTrace = (sent: TraceContext | undefined, random: Random) => Tra
 
 const sentOrNew: StartTrace = (sent, random) => sent ?? new NewTrace(random, random.u32(), false);
 
-/** All copies of Holdfast in a process share it, so that a call from any of them keeps its deadline. */
+/**
+ * All copies of Holdfast in a process share this storage, so that a call from any of them keeps its deadline.
+ */
 const storageKey = Symbol.for('holdfast.context');
 if (!(storageKey in globalThis))
   Object.defineProperty(globalThis, storageKey, { value: new AsyncLocalStorage() });

@@ -5,7 +5,7 @@ import type { UpstreamReport, Verdict } from './core/events.ts';
 
 /**
  * How an attempt ended. `error`: no complete response; `timed-out`: aborted as too slow; `abandoned`: the
- * caller left, or another attempt responded first.
+ * caller cancelled, or another attempt responded first.
  */
 export type AttemptResult = Verdict | 'error' | 'timed-out' | 'abandoned';
 

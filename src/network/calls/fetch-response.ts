@@ -61,7 +61,8 @@ function bodyOf(
         controller.byobRequest?.respond(0);
       } catch (error) {
         source.destroy();
-        // This also keeps the request alive, without which its signal would stop following the caller's.
+        // Referring to `request` also prevents its garbage collection, after which its signal would stop
+        // following the caller's.
         throw request.signal.aborted ? request.signal.reason : error;
       }
     },

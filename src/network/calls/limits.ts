@@ -1,6 +1,9 @@
 /** Defaults and bounds of calls. All are on without configuration. */
 export const limits = {
-  /** A whole call, attempts included, unless the caller or an incoming deadline says otherwise. */
+  /**
+   * The default timeout of a whole call, including retries. The caller or an inherited deadline can override
+   * it.
+   */
   callTimeoutMs: 1_000,
   /** The longest timeout that a caller may set. */
   callTimeoutMsMax: 3_600_000,
@@ -28,7 +31,10 @@ export const limits = {
   /** The budget's cap is this plus what the calls of the last one or two periods earned. */
   retryBudgetSavedMin: 50,
   retryBudgetPeriodMs: 1_000,
-  /** Full-jitter backoff before a retry of what may have been sent: below base x 2^n, at most the cap. */
+  /**
+   * Full-jitter backoff before retrying a request that may have been sent: random below base x 2^n, up to the
+   * cap.
+   */
   backoffBaseMs: 10,
   backoffMaxMs: 200,
   /** Calls that wait while a service is looked up for the first time. */
@@ -62,7 +68,10 @@ export const limits = {
   /** How many calls of one service may wait for capacity, and for how long. */
   queueLengthMax: 256,
   queueWaitMs: 250,
-  /** No policy may set a longer queue: every call that waits holds its request and a timer. */
+  /**
+   * The largest `queueLengthMax` that a policy may set, because every waiting call holds its request and a
+   * timer.
+   */
   queueLengthAskedMax: 16_384,
   /**
    * A timer this late means that the process was paused. Pending input is then read for a grace period before
@@ -85,14 +94,16 @@ export const limits = {
   ejectAfterFailuresMax: 100,
   rowChanceMax: 1e-6,
   /**
-   * It is also ejected if, with enough attempts in the window, its success rate is below this share and its
-   * failure rate exceeds its peers' by this margin and this many standard deviations.
+   * An instance is also ejected if, with enough attempts in the window, its success rate is below this share
+   * and its failure rate exceeds its peers' by this margin and this many standard deviations.
    */
   ejectionSamplesMin: 20,
   ejectionGoodShare: 0.5,
   failureDifferenceMin: 0.25,
   failureDeviationsMin: 4.5,
-  /** The prior for peers: a few successes and half a failure. */
+  /**
+   * The statistical prior for the failure rate of an instance's peers: a few successes and half a failure.
+   */
   peersGoodPrior: 3,
   peersBadPrior: 0.5,
   /**
@@ -106,7 +117,7 @@ export const limits = {
   probePatienceMs: 5_000,
   /** The pause after a probe that was abandoned without a result. */
   probePauseMs: 1_000,
-  /** Instances that are not listed any more are remembered, in case they come back. */
+  /** How many unlisted instances are remembered, in case they come back. */
   departedKept: 256,
   /** Slow start: the duration of the ramp, and the share of a full load at which a new instance begins. */
   slowStartMs: 5_000,
@@ -132,7 +143,10 @@ export const limits = {
    * connections. Beyond this limit a request waits for a connection until its deadline.
    */
   connectionsPerInstanceMax: 4_096,
-  /** An idle connection is closed after this, sooner than a service closes it. Equal to that of `tls`. */
+  /**
+   * An idle connection is closed after this time, sooner than a service would close it. It equals
+   * `connectionIdleMs` in foundation/tls.
+   */
   connectionIdleMs: 4_000,
   /** A gRPC connection with this many calls in flight is busy. The last allowed connection may exceed it. */
   grpcCallsPerConnection: 16,

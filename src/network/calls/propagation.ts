@@ -10,7 +10,10 @@ export const attemptHeaderNames: ReadonlySet<string> = new Set([
   attemptHeader,
 ]);
 
-/** The same for gRPC, plus gRPC's own names. Over HTTP those pass through, because gRPC-Web needs them. */
+/**
+ * The attempt headers for gRPC, including gRPC's own names. Over HTTP those pass through, because gRPC-Web
+ * needs them.
+ */
 export const grpcAttemptHeaderNames: ReadonlySet<string> = new Set([
   ...attemptHeaderNames,
   'grpc-timeout',

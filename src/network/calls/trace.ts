@@ -1,13 +1,13 @@
 import type { Random } from '../../foundation/host/index.ts';
 
-/** Where a request belongs: W3C Trace Context (https://www.w3.org/TR/trace-context/). */
+/** A request's position in a trace, as in W3C Trace Context (https://www.w3.org/TR/trace-context/). */
 export interface TraceContext {
   /** 32 lower-case hex digits, not all zero. */
   readonly traceId: string;
   /** 16 lower-case hex digits, not all zero: the span that is the parent of what comes next. */
   readonly spanId: string;
   readonly sampled: boolean;
-  /** The `tracestate` header as it came. */
+  /** The `tracestate` header as it was received. */
   readonly state?: string | undefined;
 }
 

@@ -39,7 +39,9 @@ export function decompress(message: Buffer, encoding: unknown): Buffer {
   }
 }
 
-/** A server compresses its responses as the request was, unless the client rules that out. */
+/**
+ * Returns the compression for responses, which is that of the request unless the client does not accept it.
+ */
 export function responseCompression(headers: Readonly<Record<string, unknown>>): Compression | undefined {
   const { 'grpc-encoding': encoding, 'grpc-accept-encoding': accepted } = headers;
   if (!isCompression(encoding)) return undefined;

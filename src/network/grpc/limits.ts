@@ -21,10 +21,13 @@ export const limits = {
   streamResetsPerS: 4_096,
   /** What Node may hold for one connection, in MB; beyond it streams are reset. 1,000 calls of 1 MB fit. */
   sessionMemoryMb: 1_024,
-  /** All headers of one request, names and values. A large token and its signed identity fit. */
+  /**
+   * The size limit for all headers of one request. It leaves room for a large bearer token and the identity
+   * token.
+   */
   headerBytesMax: 64 * 1024,
   headerPairsMax: 100,
-  /** Bytes a peer may send ahead on one connection, and on one stream. */
+  /** The HTTP/2 flow-control windows of one connection and of one stream. */
   connectionWindowBytes: 4 * 1024 * 1024,
   streamWindowBytes: 512 * 1024,
   /** `grpc-message` on the wire, after percent-encoding. */

@@ -6,7 +6,10 @@ import { ServerReflection as ReflectionV1 } from './gen/reflection_v1_pb.js';
 import { ServerReflection as ReflectionV1Alpha } from './gen/reflection_v1alpha_pb.js';
 import { type GrpcService, grpcService } from './service.ts';
 
-/** @internal Both versions of the protocol: current tools still use the older one. */
+/**
+ * Returns both versions of the gRPC reflection service, because current tools still use the older one.
+ * @internal
+ */
 export function reflectionServices(services: readonly DescService[]): readonly GrpcService[] {
   const described = [...services, ReflectionV1, ReflectionV1Alpha];
   const reflector = new Reflector(described);

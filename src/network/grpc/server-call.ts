@@ -61,7 +61,10 @@ export class ServerCall implements GrpcCall {
   #heldBytes = 0;
   #timer: Timer | undefined;
   #signal: AbortSignal | undefined;
-  /** The timer currently covers the request message, not the deadline. */
+  /**
+   * Whether the timer is currently the timeout for receiving the request message, rather than the call's
+   * deadline.
+   */
   #awaitsMessage = false;
   #ended = false;
 
@@ -190,11 +193,12 @@ export class ServerCall implements GrpcCall {
   expire(text: string): void {
     const begun = this.stream.headersSent;
     this.endWith(statusFields(new HoldfastError('deadline_exceeded', text)));
-    // Trailers would wait behind data that the client is not reading. It has its own deadline.
+    // Trailers would wait behind data that the client is not reading, so the stream is reset. The client has
+    // its own deadline.
     if (begun) this.stream.close(NGHTTP2_CANCEL);
   }
 
-  /** The stream is closed. */
+  /** Handles the closing of the stream. */
   closed(): void {
     this.#timer?.cancel();
     if (!this.#ended) this.#end(1);

@@ -19,7 +19,7 @@ export interface GrpcServerOptions extends CallTerms {
   readonly admit?: (() => HoldfastError | undefined) | undefined;
   /** Takes the calls of all other procedures, to pass them on; by default they are refused. */
   readonly forward?: ((call: ServerCall) => void) | undefined;
-  /** Whether `forward` takes the calls of a path although one of `services` has it. */
+  /** Whether a call to this path goes to `forward` even though one of `services` implements it. */
   readonly prefersForward?: ((path: string) => boolean) | undefined;
   /** Called once when a call that was admitted has ended. */
   readonly leave?: (() => void) | undefined;

@@ -39,7 +39,7 @@ export interface MessageReader {
   /** The sender's `grpc-encoding`; set before the first chunk. */
   encoding?: unknown;
   push(chunk: Buffer): readonly Buffer[];
-  /** Bytes of a message that has not ended. */
+  /** The buffered bytes of an incomplete message. */
   readonly unfinishedBytes: number;
 }
 

@@ -3,7 +3,10 @@ import { dash, underscore } from './characters.ts';
 /** Codes that classify headers for parsers and proxies. Codes from `firstOwn` on are user-defined. */
 export const field = {
   ordinary: 0,
-  /** Written with `_` for `-`: some servers take it for the real one, so it is never passed on. */
+  /**
+   * A known header spelled with `_` for `-`. Some servers treat it as the real header, so it is never
+   * forwarded.
+   */
   lookalike: 1,
   host: 2,
   contentLength: 3,
@@ -43,7 +46,7 @@ export class FieldNames {
   /** Matches every name that starts with this prefix. */
   readonly #prefix: KnownHeader | undefined;
 
-  /** `own`: further names, in lower case, with their codes. */
+  /** `own` maps additional lower-case header names to their codes. */
   constructor(own: Readonly<Record<string, number>> = {}, prefix?: KnownHeader) {
     this.#prefix = prefix;
     for (const [name, code] of Object.entries({ ...known, ...own })) {

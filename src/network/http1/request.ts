@@ -38,7 +38,7 @@ export class RequestReader {
     this.head = new HeadReader(names, limits, 'request');
   }
 
-  /** As `HeadReader.take`. Once a head has ended, everything here is about that request. */
+  /** Like `HeadReader.take`. Once a head is complete, this reader's fields describe that request. */
   take(bytes: Buffer, from: number): number {
     const end = this.head.take(bytes, from);
     if (end === incomplete) return incomplete;

@@ -32,7 +32,8 @@ export class TokenIssuer {
         .setIssuer(this.#name)
         .setSubject(user)
         .setAudience(audience)
-        // Keeps the fraction, because a revocation and a new token may fall within the same second.
+        // `iat` keeps fractional seconds, because a revocation and a new token may fall within the same
+        // second.
         .setIssuedAt(nowMs / 1_000)
         .setExpirationTime(new Date(nowMs + lifetimeMs))
         .sign(privateKey)

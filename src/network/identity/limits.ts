@@ -1,6 +1,6 @@
 /** Limits of tokens and their caches. */
 export const limits = {
-  /** As much as the gateway's header limit lets through: a token that lists groups can be large. */
+  /** Equal to the gateway's header limit, because a token that lists groups can be large. */
   tokenCharactersMax: 32 * 1024,
   /** Maximum valid tokens cached. The least recently verified are evicted first. */
   tokensKept: 65_536,
@@ -36,7 +36,7 @@ export const limits = {
   /** Passwords being hashed or waiting for it; one more is refused with Retry-After. */
   hashesPendingMax: 32,
 
-  /** How long a key signs, and how long before that others can already fetch it. */
+  /** How long a key is used for signing, and how long before that it is published. */
   keyRotationMs: 7 * 24 * 3_600_000,
   keyAnnouncedMs: 3_600_000,
   /** How often an issuer loads the keys that other instances have made. */

@@ -16,7 +16,10 @@ export interface Identity {
 
 export interface VerifierOptions {
   readonly issuer: string;
-  /** With `false` a token must have no `aud`: one that has is meant for another service. */
+  /**
+   * The required `aud` claim. With `false` a token must have none, because one that has it is meant for
+   * another service.
+   */
   readonly audience: string | false;
   /** If given, the token's `azp`, or without one its `client_id`, must be among them. */
   readonly authorizedParties?: readonly string[] | undefined;
@@ -160,7 +163,9 @@ export class TokenVerifier {
   }
 }
 
-/** A provider signs for many applications, so a token has to name this one in some way. */
+/**
+ * An identity provider issues tokens for many applications, so a token must name this one as its recipient.
+ */
 function checkRecipient(payload: JWTPayload, { audience, authorizedParties }: VerifierOptions): void {
   if (audience === false && payload.aud !== undefined) {
     throw new errors.JWTClaimValidationFailed('unexpected "aud" claim', payload, 'aud');

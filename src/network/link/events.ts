@@ -3,7 +3,10 @@ import type { RefusalReason } from './refusal.ts';
 
 /** What links report to their observer. `address` is the peer's, where it is known. */
 export type LinkEvent =
-  /** `number`: the same on both sides. `proved`: the peer has shown that it knows the cluster key. */
+  /**
+   * `number` identifies the connection and is the same on both sides. `proved` means that the peer has proved
+   * that it knows the cluster key.
+   */
   | {
       readonly type: 'up';
       readonly address: string;
@@ -16,8 +19,8 @@ export type LinkEvent =
   | { readonly type: 'unproved'; readonly address: string }
   | { readonly type: 'down'; readonly address: string; readonly reason: DownReason }
   /**
-   * A connection was refused, by the peer if `there`. For repeated dials it is reported only when the reason
-   * changes.
+   * A connection was refused, by the peer if `there` is true. For repeated dials it is reported only when the
+   * reason changes.
    */
   | {
       readonly type: 'refused';

@@ -108,7 +108,7 @@ export class FrameReader {
     return chunk.length;
   }
 
-  /** Reads a header. False when there is something wrong with it. */
+  /** Reads a frame header. Returns false if it is invalid. */
   #begin(bytes: Uint8Array, at: number): boolean {
     this.#length = readU32(bytes, at);
     this.#type = bytes[at + 4] as number;

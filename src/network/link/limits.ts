@@ -30,21 +30,24 @@ export const limits = {
 
   /** Accepted connections still in their handshake, including refused ones that are closing. */
   handshakesMax: 64,
-  /** One frame of a handshake. Each side sends three at most. */
+  /** The size limit of one handshake frame. Each side sends at most three. */
   handshakeFrameBytesMax: 2_048,
   addressBytesMax: 255,
   sessionBytesMax: 64,
-  /** Application data in a hello. */
+  /** The size limit of the application data in a hello frame. */
   helloBytesMax: 1_024,
-  /** A reason sent to the peer. */
+  /** The size limit of a refusal or reset reason that is sent to the peer. */
   reasonBytesMax: 200,
 
   linksMax: 1_000,
-  /** One message, request, response, or write to a stream. */
+  /** The size limit of one message, request, response, or write to a stream. */
   payloadBytesMax: 4 * 1024 * 1024,
   /** Bytes queued for sending. Beyond this, messages and requests are rejected and streams wait. */
   queueBytesMax: 4 * 1024 * 1024,
-  /** Responses and control frames may exceed that. A peer that leaves this much unread is disconnected. */
+  /**
+   * Responses and control frames may exceed `queueBytesMax`. A peer that leaves this much unread is
+   * disconnected.
+   */
   queueBytesHardMax: 64 * 1024 * 1024,
   /**
    * The queue is flushed early after this many requests and responses, so that the peer can start on them.

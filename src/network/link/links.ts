@@ -107,7 +107,9 @@ export class Links {
     return link;
   }
 
-  /** Takes over a connection that has begun with, or may yet begin with, the magic. */
+  /**
+   * Takes over an accepted connection that begins, or may still begin, with the link protocol's magic bytes.
+   */
   accept(connection: Connection): ConnectionHandlers {
     return this.#handshakes.accept(connection);
   }

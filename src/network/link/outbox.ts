@@ -13,7 +13,7 @@ const nothing = new Uint8Array(0);
  */
 export class Outbox {
   #pieces: Uint8Array[] = [];
-  /** The piece being filled; what lies before `#start` has been taken. */
+  /** The buffer being filled. The bytes before `#start` have already been taken. */
   #piece: Uint8Array = nothing;
   #start = 0;
   #end = 0;

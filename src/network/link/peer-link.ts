@@ -41,7 +41,7 @@ const replaced: DownReason = { kind: 'replaced', message: 'A newer connection to
  */
 export class PeerLink implements Link {
   readonly address: string;
-  /** The last adoption seen, when the peer is the arbiter. */
+  /** The peer's last choice of connection, if the peer is the side that chooses (see core/contest.ts). */
   seen: ConnectionChoice | undefined;
   readonly #options: PeerLinkOptions;
   readonly #dialler: Dialler;
@@ -79,7 +79,7 @@ export class PeerLink implements Link {
     return this.#closed;
   }
 
-  /** The current adoption, when this side is the arbiter. */
+  /** The current choice of connection, if this side is the one that chooses. */
   get present(): ConnectionChoice | undefined {
     return this.#peer;
   }

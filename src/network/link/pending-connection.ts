@@ -9,7 +9,10 @@ import { pauseTolerantTimer } from './patient-timer.ts';
 
 /** Receives the result of a handshake. */
 export interface PendingConnectionOwner {
-  /** The verdict of the arbiter: the number of its adoption, or why it refuses. */
+  /**
+   * Decides on a connection for which this side is the arbiter. Returns the connection's number, or a
+   * refusal.
+   */
   judge(peer: PeerIdentity, seen: number): number | Refusal;
   /** Transfers the channel to the owner. */
   settled(pending: PendingConnection, peer: PeerIdentity, number: number): void;

@@ -121,12 +121,12 @@ export class Session implements ChannelListener {
     const { out } = this.channel;
     this.#leftBytes = out.totalBytes - out.bytes;
     out.clear();
-    // An orderly close gets an orderly end, not a reset.
+    // A graceful close by the peer is answered with a graceful end, not a reset.
     if (reason.kind === 'closed') this.channel.finish();
     else this.channel.destroy();
   }
 
-  /** Ends all requests and streams, once it is over and its link is down. */
+  /** Ends all requests and streams. Called once the session has ended and its link is down. */
   settle(reason: DownReason): void {
     for (const { done, position } of this.#requests.takeAll()) {
       done.timer?.cancel();

@@ -12,7 +12,7 @@ export interface StreamsOptions {
   readonly link: Link;
   readonly listener: LinkListener;
   readonly limits: LinkLimits;
-  /** If this side dialled it, its streams have odd numbers. */
+  /** The connection. If this side dialled it, the streams that this side opens have odd ids. */
   readonly channel: Channel;
   readonly clock: Clock;
   readonly peer: PeerIdentity;

@@ -21,7 +21,8 @@ export const frameType = {
   /** Identifies the sender: see `encodeHello`. */
   hello: 1,
   /**
-   * Proves knowledge of the key with an HMAC; empty without a key. id: the last adoption seen from this peer.
+   * Proves knowledge of the key with an HMAC; empty without a key. id: the number of the last `adopt` seen
+   * from this peer.
    */
   proof: 2,
   /**

@@ -11,7 +11,9 @@ export type AnnouncerReport =
       readonly registry: string;
       readonly service: string;
       readonly id: string;
-      /** True when it had been registered there before and the registry was lost in between. */
+      /**
+       * True if the instance had been registered there before, and lost contact with the registry in between.
+       */
       readonly again: boolean;
     }
   /** The instance is not registered at present. The client keeps trying. */

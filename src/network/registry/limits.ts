@@ -13,7 +13,7 @@ export const limits = {
    * After its start a registry's list counts as incomplete for this long: three renewals of every instance.
    */
   warmingMs: 6_000,
-  /** Warming goes on while instances keep returning late, up to this long after the start. */
+  /** The warm-up is extended while instances keep registering again late, up to this long after the start. */
   warmingMsMax: 60_000,
   /** How often the registry looks for leases that ran out. */
   tickMs: 250,
@@ -43,8 +43,8 @@ export const limits = {
    */
   historyMax: 2_048,
   /**
-   * A watcher that missed more changes than this, and more than there are instances, gets a snapshot: it is
-   * shorter.
+   * A watcher that missed more changes than this, and more than there are instances, gets a snapshot, which
+   * is then shorter than the replay.
    */
   replayMax: 64,
   /** How many removed incarnations are remembered, so that they cannot register again. */
@@ -102,7 +102,10 @@ export const limits = {
   /** Delay after a response that a quick retry will not change: key refused, superseded, rejected. */
   refusedRetryMs: 2_000,
 
-  /** Instances that hold no lease and are probed instead. Each step of the core looks at all of them. */
+  /**
+   * The maximum number of instances that are probed instead of renewing a lease. Each step of the core scans
+   * them all.
+   */
   enrolmentsMax: 1_000,
   /** Maximum delay between a response and the next probe. Jitter shortens it by up to `probeSpread`. */
   probeIntervalMs: 2_000,

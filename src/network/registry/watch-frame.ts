@@ -35,7 +35,7 @@ export type WatchFrame =
       readonly instances: readonly Registered[];
     }
   | { readonly type: 'change'; readonly position: Position; readonly change: Change }
-  /** The registry is not warming (any more). */
+  /** The registry has finished its warm-up, so its list is complete. */
   | { readonly type: 'settled'; readonly position: Position }
   /** A keep-alive: there are no changes up to this position. */
   | { readonly type: 'alive'; readonly position: Position };

@@ -55,7 +55,7 @@ export async function openTunnel(
   spliceTunnel(tunnel, socket);
 }
 
-/** Passes bytes both ways, with backpressure. An end that is not orderly stays one on the other side. */
+/** Passes bytes both ways, with backpressure. An abrupt close on one side is passed on as an abrupt close. */
 export function spliceTunnel(tunnel: WebSocket, socket: TunnelEnd): void {
   socket.on('error', () => tunnel.terminate());
   socket.on('end', () => tunnel.close());

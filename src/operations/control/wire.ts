@@ -110,7 +110,10 @@ export interface SystemList {
   readonly refusal: string | null;
 }
 
-/** The client holds the drill as long as the response is open. When it closes, all faults are removed. */
+/**
+ * A request to start a drill. The drill lasts as long as the response is open; when that closes, all faults
+ * are removed.
+ */
 export interface DrillRequest {
   readonly drill: string;
   readonly system: string;

@@ -3,13 +3,16 @@ export const defaults = {
   port: 8080,
   cpu: 0.1,
   memoryMiB: 512,
-  /** For a SQLite file or `{data}`, and for the collector, whose disk budget is 2 GiB by default. */
+  /**
+   * The default volume size for a SQLite file or `{data}`, and for the collector, whose disk budget is 2 GiB
+   * by default.
+   */
   volumeGiB: 5,
   scaleFactor: 3,
   cpuTargetPercent: 70,
   /** Kubernetes stops routing to a pod some time after it sends SIGTERM. */
   drainDelayMs: 5_000,
-  /** Covers the delay, 10 s for requests in flight, and the closing of stores. */
+  /** Covers the drain delay, 10 s for requests in flight, and the closing of stores. */
   stopGraceS: 30,
 } as const;
 

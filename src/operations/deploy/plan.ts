@@ -93,7 +93,8 @@ function workloadOf(
     env: {
       HOST: '0.0.0.0',
       PORT: String(port),
-      // An empty value hides the image's, so that a write without a volume fails instead of being lost.
+      // An empty value overrides the image's `DATA_DIR`, so that a write without a volume fails instead of
+      // being lost.
       DATA_DIR: volumeGiB === undefined ? '' : '/data',
       HOLDFAST_REGISTRY: registry === undefined ? 'none' : `http://${registry}`,
       ...(collector !== undefined && { HOLDFAST_COLLECTOR: `http://${collector}` }),

@@ -31,7 +31,8 @@ export async function postgresNode(
   const name = nodeName('postgres', order.index);
   while (!(await releaseLeaderKey(layout, scope, name))) await setTimeout(limits.startingPeriodMs);
   const has = (name: string): boolean => existsSync(join(folder, 'data', name));
-  // A base backup writes the first file first and the second last. Patroni does not redo half of one.
+  // A base backup writes `backup_label` first and `pg_control` last. Patroni does not redo an incomplete one,
+  // so it is removed.
   if (has('backup_label') && !has('global/pg_control')) rmSync(join(folder, 'data'), { recursive: true });
   const pool = connect(layout, order.index);
   let hasDatabases = false;

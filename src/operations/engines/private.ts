@@ -94,7 +94,7 @@ export async function startPrivateRedis(): Promise<PrivateServer | undefined> {
 
   const folder = makeFolder('redis');
   const address = join(folder, 'socket');
-  // A hash that stays a list keeps the order of its fields.
+  // Hashes keep Redis's compact list encoding, which preserves the order of their fields.
   const flags = [
     '--port',
     '0',

@@ -11,7 +11,7 @@ export interface OlderRelease {
   readonly configFile: string;
   /** Set if the two releases need different packages. */
   readonly warning: string | undefined;
-  /** The end of the process does this too. */
+  /** Removes the copy. It is also removed when the process exits. */
   remove(): void;
 }
 

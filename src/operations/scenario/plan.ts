@@ -153,7 +153,7 @@ function serviceProgram(spec: Spec, settings: LaunchSettings, options: PlanOptio
   const env = {
     ...environmentOf(spec, settings),
     ...options.env,
-    // The config may name the real database.
+    // `DATABASE_URL` is always overridden, because the config may name the real database.
     DATABASE_URL: options.postgres === undefined ? undefined : simulatedDatabaseUrl(service),
     DATABASE_FILE: undefined,
     ...(program?.module !== undefined && {

@@ -104,13 +104,16 @@ function mainFileOf(name: string, start: NodeStart): string {
   }
 }
 
-/** The addresses in it may be real ones: no connection is made to them. */
+/**
+ * Builds a program's environment. It may contain real addresses, because the simulation never connects to
+ * them.
+ */
 function environmentFor(name: string, start: NodeStart, given: Environment): Environment {
   const inherited = Object.entries({ ...readEnvFile(pathIn(start, '.env')), ...process.env });
   const env = {
     PORT: '3000',
     PGUSER: 'postgres',
-    // A value that refers to others is left for the program's own reader of the file.
+    // A value with `${...}` references is omitted, so that the program's own `.env` loader expands it.
     ...Object.fromEntries(
       inherited.filter(([key, value]) => !key.startsWith('HOLDFAST_') && !/\$\{/.test(value ?? '')),
     ),

@@ -34,9 +34,10 @@ export interface SimulateOptions<Result> extends Partial<Scenario<Result>>, Syst
 }
 
 /**
- * Runs services in this process on virtual time. It explores them unless there is an invariant, and then
- * plays each seed with the faults that the seed chooses. Rejects with a `SimulationFailure` if exploration
- * finds bugs or a seed fails, and with `failed_precondition` if the code leaves the simulation.
+ * Runs services in this process on virtual time. Unless there is an invariant, it first explores them for
+ * common bugs. It then runs each seed with the faults that the seed chooses. Rejects with a
+ * `SimulationFailure` if exploration finds bugs or a seed fails, and with `failed_precondition` if the code
+ * does I/O that is not simulated.
  */
 export async function simulate<Result>(options: SimulateOptions<Result>): Promise<SimulateSummary> {
   const { seed: first = 1, explore, replay, budgetMs = Infinity } = options;

@@ -71,12 +71,15 @@ type WithSystems<Systems> = Systems extends readonly [] ? unknown : { readonly s
 /** A config of any systems and services. */
 export type AnyConfig = AppConfig<readonly System[], string>;
 
-/** A service as the layout sees it. */
+/** A service with the program that runs it, as `layOut` receives it. */
 export interface PlannedService extends Service {
   readonly program?: Program | undefined;
 }
 
-/** The program of a runner: `src/servers/module` takes the first kind, `src/servers/command` the second. */
+/**
+ * What a service runs: a module, which `src/servers/module` loads, or a command, which `src/servers/command`
+ * starts.
+ */
 export type Program =
   | { readonly module: string; readonly command?: undefined }
   | Pick<CommandService, 'command' | 'health' | 'watch' | 'module'>;
@@ -124,7 +127,8 @@ function withApp(config: AnyConfig): ExpandedConfig {
     return { prefix: `/_services/${service}`, path: '/health', service };
   });
 
-  // Listed routes replace the defaults. A contract's operations are routed regardless, and so is its health.
+  // Listed routes replace the default ones. A service with a contract keeps the routes of its operations and
+  // its health path regardless.
   const isReached = (name: string): boolean =>
     routes?.some((route) => route.service === name && isPlain(route)) ?? false;
   const healths = defaults.filter(({ path, prefix, service = '' }) => {

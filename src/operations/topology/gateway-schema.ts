@@ -169,7 +169,10 @@ const directive = textMatching(
   'a directive such as "script-src"',
   new RegExp(`^(?:(?:${fetchKinds})-src|(?:script|style)-src-(?:elem|attr)|${otherDirectives})$`),
 );
-/** A keyword without its quotes would name a host. */
+/**
+ * One source of a Content Security Policy. A keyword without its quotes is refused, because it would name a
+ * host.
+ */
 const source = textMatching(
   `one source, such as "https://js.stripe.com", "blob:" or "'self'" with its quotes`,
   /^(?!(self|none|(wasm-)?unsafe-\w+|strict-dynamic)$)[!-+\--:<-~]+$/,

@@ -17,7 +17,10 @@ export type Route<Name extends string = string> = RouteMatcher &
      * DELETE only after a lost connection or a failure response.
      */
     readonly idempotent?: boolean | 'with-key' | 'keyed' | undefined;
-    /** Whether an attempt outlasts the default `attemptTimeoutMs`, and may win until `timeoutMs`. */
+    /**
+     * Whether an attempt keeps running after the default `attemptTimeoutMs`, so that its response is still
+     * used until `timeoutMs`.
+     */
     readonly keepLateAttempts?: boolean | undefined;
     /** Requests with the same key go to the same instance. The service is then balanced by ring-hash. */
     readonly hashBy?: HashBy | undefined;

@@ -63,7 +63,7 @@ export async function loadTopology(
   return { ok: false, lines: await describeProblems(file, [...missing.values()], from) };
 }
 
-/** One line for each problem, with its place in the source as far as it can be found. */
+/** Returns one line for each problem, with its position in the source as far as that can be found. */
 async function describeProblems(
   file: string,
   problems: readonly Problem[],

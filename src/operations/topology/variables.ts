@@ -41,7 +41,7 @@ export function environmentOf(
   const registries = spec.role === 'registry' ? [] : settings.registries;
   return {
     ...telemetryVariables(settings),
-    // Every request that delivers telemetry would produce more telemetry.
+    // The collector exports no telemetry, because every request that delivers telemetry would produce more.
     ...(spec.role === 'collector' ? { [endpointName]: undefined } : {}),
     ...spec.env,
     CLUSTER_KEY: currentKey(settings.clusterKey),
@@ -103,7 +103,11 @@ function consoleVariables({ console, dataFolder }: LaunchSettings): Record<strin
   };
 }
 
-/** @internal The proxies in front of the gateway depend on the deployment, and an image has one config. */
+/**
+ * Adds the trusted proxies from the environment, because they depend on the deployment, whereas an image has
+ * one config.
+ * @internal
+ */
 export function withTrustedPeers(
   gateway: GatewayConfig,
   environment: Readonly<Record<string, string | undefined>>,

@@ -6,7 +6,10 @@ export const limits = {
   valuesMax: 500_000,
   /** Log records, spans and points in a request. This bounds the cost of storing. */
   recordsMax: 50_000,
-  /** Text that one request becomes, in rows and search words: two and a half times the largest body. */
+  /**
+   * Maximum text that one request expands to, in rows and search terms: two and a half times the largest
+   * body.
+   */
   expandedCharsMax: 40 * 1024 * 1024,
   /** The cost charged per non-empty histogram bucket: two bounds, a count, and the time to format them. */
   bucketChars: 128,
@@ -44,10 +47,16 @@ export const limits = {
   sliceMs: 3_600_000,
   /** A file is rotated earlier at this share of the disk budget, or of the disk if that is smaller. */
   sliceShare: 1 / 8,
-  /** Distinct sources per file, where each restart counts as a new one. An id has twelve bits for them. */
+  /**
+   * Maximum distinct telemetry sources per file, where each restart counts as a new one. A record id has
+   * twelve bits for the source.
+   */
   sourcesMax: 4_095,
   seriesMax: 100_000,
-  /** A file at that limit is rotated after this time, which bounds how long a new source is rejected. */
+  /**
+   * A file that has reached `sourcesMax` or `seriesMax` is rotated after this time, which bounds how long a
+   * new source is rejected.
+   */
   crowdedSliceMs: 5 * 60_000,
   /** Headroom below the budget for what one transaction may add, including its journal. */
   headroomBytes: 96 * 1024 * 1024,
@@ -72,7 +81,7 @@ export const limits = {
   pointsMax: 500_000,
   /** Queued queries. Further ones get 429. */
   queriesWaitingMax: 100,
-  /** A metric that is reported this rarely still has a rate and a last value. */
+  /** The longest gap between a metric's points for which it still has a rate and a last value. */
   pointGapMs: 150_000,
 
   /** Concurrent live tails, and the records that each receives from one transaction. */

@@ -1,6 +1,6 @@
 /** Periods and bounds of the health checks and the shutdown of a command service. */
 export const limits = {
-  /** Between health checks while the program starts, and once it has been healthy. */
+  /** The interval between health checks while the program starts, and once it has been healthy. */
   startingPeriodMs: 100,
   checkPeriodMs: 2_000,
   checkTimeoutMs: 2_000,
@@ -8,6 +8,6 @@ export const limits = {
   failuresMax: 3,
   /** After this time without a passed check, the log explains what a starting program must serve. */
   hintAfterMs: 10_000,
-  /** From the deregistration until callers have heard of it and SIGTERM is sent. */
+  /** The delay between deregistering and sending SIGTERM, in which callers learn of the deregistration. */
   drainNoticeMs: 300,
 } as const;

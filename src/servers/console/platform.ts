@@ -16,7 +16,7 @@ import {
 import { limits } from './limits.ts';
 import type { ControlAddress } from './settings.ts';
 
-/** What runs the processes that the console shows. */
+/** The source of the processes that the console shows: `holdfast up`, or a deployment's registry. */
 export type Platform = Pick<UpPlatform, keyof UpPlatform>;
 
 /** The client of this console's `holdfast up`. All methods reject with a short message if it has exited. */

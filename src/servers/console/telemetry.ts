@@ -71,7 +71,8 @@ export function addTelemetry(
     const events = Readable.fromWeb(response.body as import('node:stream/web').ReadableStream);
     events.on('error', () => reply.raw.end());
     reply.hijack();
-    // No line is missed from here on, so the page now queries the earlier ones.
+    // The headers tell the page that the live tail has begun, so that it can query earlier lines without a
+    // gap.
     startEventStream(reply.raw);
     events.pipe(reply.raw);
   });

@@ -25,7 +25,10 @@ export interface FileResponse {
 
 const defaultPolicy = contentSecurityPolicy();
 
-/** With `no-referrer` a browser would hide the origin of the page's own forms, which are then refused. */
+/**
+ * The referrer policy is `same-origin`: with `no-referrer`, a browser would hide the origin of the page's own
+ * forms, which would then be refused.
+ */
 const protection = { 'referrer-policy': 'same-origin', 'x-content-type-options': 'nosniff' };
 
 const conditions = [

@@ -19,7 +19,10 @@ const defaults: PolicySources = {
   'frame-ancestors': [none],
 };
 
-/** A browser uses the second directive while the first is absent, so naming the first must not lose that. */
+/**
+ * Maps each directive to the one that a browser uses in its absence. Setting a directive must keep the
+ * sources of its fallback.
+ */
 const fallbacks: Readonly<Record<string, string>> = {
   'script-src-elem': 'script-src',
   'style-src-elem': 'style-src',

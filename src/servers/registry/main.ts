@@ -3,8 +3,8 @@ import { runService } from '../../application/service/index.ts';
 import { faultsAllowedBy, nodeHost } from '../../foundation/host/node/index.ts';
 import { registryService } from './service.ts';
 
-// `up` starts the other processes once this one is ready. On the first start they then find most of their
-// code in the compile cache, and do not all write the same files when they exit.
+// Writes the compile cache now. `up` starts the other processes once this one is ready, so on a first start
+// they find most of their code cached, and do not all write the same files when they exit.
 flushCompileCache();
 
 await runService(registryService(), {

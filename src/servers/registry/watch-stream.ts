@@ -39,7 +39,7 @@ export class WatchStream {
     startEventStream(this.#response);
   }
 
-  /** `isLastOfBeginning`: the stream's initial frames end with this one at the latest. */
+  /** Writes a frame. `isLastOfBeginning` means that no further initial frame follows it. */
   write(frame: EncodedFrame, nowMs: number, isLastOfBeginning: boolean): void {
     this.begin();
     const unread = { frame, sinceMs: nowMs, isBeginning: !this.#hasBegun };

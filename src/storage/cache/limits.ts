@@ -28,7 +28,7 @@ export const limits = {
   redisTimeoutMs: 40,
   /** The wait for the shard of another instance, which shares its event loop with requests. */
   linkTimeoutMs: 250,
-  /** After this long an overdue response is given up, and with it a connection to Redis. */
+  /** After this long, an overdue request is abandoned. For Redis, its connection is closed too. */
   stallMsMax: 2_000,
   redisOpenMsMax: 1_000,
   redisReconnectMs: 250,

@@ -17,7 +17,10 @@ export const limits = {
 
   /** Interval of anti-entropy, the exchange of version vectors. */
   antiEntropyMs: 3_000,
-  /** The first exchange after a partition is delayed by a random number of intervals between these two. */
+  /**
+   * The first exchange after a partition is delayed by a random multiple of `antiEntropyMs` between these
+   * two.
+   */
   healPeriodsMin: 0.9,
   healPeriodsMax: 1.5,
   /** A link that is silent for longer counts as partitioned. */
@@ -30,16 +33,20 @@ export const limits = {
   /** The earliest plausible wall-clock time: 2026-01-01. */
   wallMsMin: 1_767_225_600_000,
   /**
-   * A stamp further ahead of the local wall clock is refused, because it would exhaust the range of stamps.
+   * A record's timestamp may be at most this far ahead of the local wall clock. Later ones could exhaust the
+   * range of timestamps.
    */
   stampAheadMsMax: 10 * 365 * 24 * 60 * 60_000,
   /** Maximum entries of a token. A longer one is treated as foreign. */
   tokenEntriesMax: 4_096,
   tokenCharactersMax: 128 * 1024,
 
-  /** Claims remembered for each pair of claimer and origin. */
+  /**
+   * How many claims (reports of applied records) are remembered for each pair of reporting replica and
+   * origin.
+   */
   claimStepsMax: 8,
-  /** Interval at which a member claims newly applied records, when the claim is needed. */
+  /** Interval at which a member reports newly applied records to its peers, when a report is needed. */
   claimEveryMs: 1_000,
 
   /** Maximum size of the records kept in memory for lagging peers. A peer further behind gets a snapshot. */
@@ -66,7 +73,10 @@ export const limits = {
   /** Maximum records of one incarnation: 8,900 years at a thousand per second. */
   sequenceMax: 2 ** 48,
   membersMax: 256,
-  /** Maximum stand-in records remembered for one origin. One is added each time one of its disks rejoins. */
+  /**
+   * Maximum resubmissions remembered for one origin's records. One is added each time one of its disks
+   * rejoins.
+   */
   standInsMax: 16,
   /** The number of one origin's tombstones at which the superseded ones are dropped. */
   gravesSweptMin: 1_024,
@@ -77,7 +87,8 @@ export const limits = {
   /** Maximum origins accepted from peers, which is the number of starts of all replicas together. */
   originsTakenMax: 128_000,
   /**
-   * A replica refuses to start beyond this. It is higher than the limit above, so that no peer can cause it.
+   * A replica refuses to start once all replicas together have started this often. It exceeds
+   * `originsTakenMax`, so that no peer can cause the refusal.
    */
   startsMax: 130_000,
   /** Beyond this, each start warns that the limit is approaching. */
@@ -91,7 +102,8 @@ export const limits = {
   keyCharactersMax: 1_024,
   valueCharactersMax: 1_100_000,
   /**
-   * Tombstones that no member blocks trigger a new round of claims after this long, with exponential backoff.
+   * Tombstones that remain although all members are present force a new round of claims after this long, with
+   * exponential backoff.
    */
   nudgeMs: 15_000,
   nudgeMsMax: 900_000,

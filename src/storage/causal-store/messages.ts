@@ -31,12 +31,14 @@ export interface Verdict {
   /** Whether the sender knows the receiver's address as a member. */
   readonly listed: boolean;
   /**
-   * The writes that last set the receiver's membership and its node binding at the sender, or undefined if
-   * the sender has never heard of the address.
+   * The sender's latest writes to the receiver's membership and to the node at its address. Undefined if the
+   * sender has never heard of the address.
    */
   readonly presenceBy: RegisterWrite | undefined;
   readonly bindingBy: RegisterWrite | undefined;
-  /** For a peer judged as restored: a record of its own that it once had but lacked when it greeted. */
+  /**
+   * If the peer's disk is an old copy, a record that it once reported as applied but lacked in its greeting.
+   */
   readonly forgotten: Dot | undefined;
 }
 
@@ -144,7 +146,7 @@ export function decodeRecords(bytes: Uint8Array): Records {
   return { epoch, wantsAck, records };
 }
 
-/** Acknowledges that all of the origin's records up to this dot are durable at the sender. */
+/** Acknowledges that all of the origin's records up to this one are durable at the sender. */
 export function encodeAck(dot: Dot): Uint8Array {
   writeDot(writer, dot);
   return writer.take();
@@ -216,7 +218,7 @@ export function readSetBy(reader: ByteReader): RegisterWrite | undefined {
     origin: reader.text(),
     sequence: reader.varint(),
   };
-  // A higher value could never be overridden by an operator.
+  // An operator could never override a write with a higher rank or sequence.
   if (by.rank > highestRank || by.sequence > limits.sequenceMax || !/^(?:[0-9a-f]{16})?$/.test(by.origin)) {
     throw new MalformedBytes('A register was set by an invalid node.');
   }

@@ -21,8 +21,9 @@ export function encodeToken(group: number, dots: readonly Dot[]): string {
 }
 
 /**
- * Returns the dots of a token that this group must cover, or `unknown` if the token is invalid or refers to
- * other groups. @internal
+ * Returns the ids of the records that this shard group must have applied for a token, or `unknown` if the
+ * token is invalid or refers to other groups.
+ * @internal
  */
 export function decodeToken(text: string, group: number): readonly Dot[] | 'unknown' {
   if (text === '') return noDots;

@@ -27,11 +27,14 @@ export class GroupCommit {
   readonly #options: CommitOptions;
   #current: Batch | undefined;
   #waiting: Batch[] = [];
-  /** The buffer of the batch before the last: one is written while the next is filled. */
+  /**
+   * The buffer of an earlier batch, for reuse. Two buffers alternate: one is written while the other is
+   * filled.
+   */
   #spare: BatchMemory | undefined;
   #queuedBytes = 0;
   #startedMs = 0;
-  /** A write begins at the end of this turn. */
+  /** The timer that starts the next write at the end of this event-loop turn. */
   #due: Timer | undefined;
   #retry: Timer | undefined;
   #stopped = false;
@@ -61,7 +64,7 @@ export class GroupCommit {
     this.#writeSoon();
   }
 
-  /** A segment has become ready. */
+  /** Resumes writing after a segment has become ready. */
   resume(): void {
     this.#writeSoon();
   }

@@ -30,7 +30,7 @@ export type JournalEvent =
   | { readonly type: 'room' }
   | { readonly type: 'fatal'; readonly failure: DiskFailure };
 
-/** @internal Whether an append that was refused is worth trying again after this. */
+/** @internal Whether a refused append may succeed if it is retried after this event. */
 export function makesRoom({ type }: JournalEvent): boolean {
   return type === 'committed' || type === 'segment-made' || type === 'room';
 }

@@ -133,7 +133,7 @@ export class OpenedJournal implements Journal {
       throw new StepFailure(this.#failure);
     }
     this.#preallocator.yields = true;
-    // Retires files again, because on a full disk the last segment may be removed too.
+    // Removes obsolete files again, because on a full disk the last segment may be removed too.
     if (this.#preallocator.full) yield* this.#retire();
     this.#started = true;
     this.#preallocator.yields = false;

@@ -29,7 +29,7 @@ export class SegmentIndex {
     this.#snapshots = [...this.#snapshots.filter((each) => each !== position), position];
   }
 
-  /** The last segment takes no more records: the next one comes at `position`. */
+  /** Closes the last segment to appends. The next record will have `position`. */
   endSegments(position: number): void {
     this.#end = position;
   }

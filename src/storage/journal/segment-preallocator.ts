@@ -133,7 +133,7 @@ export class SegmentPreallocator {
   #made(segment: Segment): void {
     this.#making = undefined;
     if (this.#isShrunk && segment !== this.#next) {
-      // The segment is used up, so there is capacity again only when the next one exists.
+      // The shrunk segment is already full, so appends have capacity again only once the next one exists.
       this.#options.ready();
       if (!this.#yields) this.prepare();
       return;

@@ -19,7 +19,7 @@ export class Segment {
   #plannedBytes: number;
   /** The durable size of the file, including its zeros. */
   #sizeBytes = 0;
-  /** The zeros that `make` has durably written so far. */
+  /** The bytes of zeros that `make` has durably written so far. */
   #filledBytes = 0;
   #file: DiskFile | undefined;
 

@@ -9,7 +9,7 @@ type Operation = (done: Done<unknown>) => void;
  */
 export type DiskSteps<T> = Generator<Operation, T, DiskOutcome<unknown>>;
 
-/** A failed operation inside of steps. It never leaves `run`. */
+/** Thrown inside a `DiskSteps` generator when a disk operation fails. `run` always catches it. */
 export class StepFailure extends Error {
   override readonly name = 'StepFailure';
   readonly failure: DiskFailure;
@@ -20,7 +20,7 @@ export class StepFailure extends Error {
   }
 }
 
-/** Waits for an operation; its failure ends the steps, unless they catch it. */
+/** Waits for a disk operation. A failure is thrown into the calling generator. */
 export function* awaitDiskOperation<T>(operation: (done: Done<T>) => void): DiskSteps<T> {
   const outcome = yield* attempt(operation);
   if (outcome.ok) return outcome.value;
@@ -32,7 +32,10 @@ export function* attempt<T>(operation: (done: Done<T>) => void): DiskSteps<DiskO
   return (yield operation as Operation) as DiskOutcome<T>;
 }
 
-/** Runs steps to their end. Any exception other than a failed operation is a bug, and is rethrown. */
+/**
+ * Runs a generator of disk operations to its end. Any exception other than a failed operation is a bug, and
+ * is rethrown.
+ */
 export function run<T>(steps: DiskSteps<T>, done: Done<T>): void {
   const advance = (outcome: DiskOutcome<unknown> | undefined): void => {
     let result: IteratorResult<Operation, T>;

@@ -48,7 +48,10 @@ export const limits = {
    * log without it. They persist such counts ten times a second.
    */
   promisesHeardMin: 20,
-  /** A peer's count of durable promises is persisted after this delay, unless another write comes first. */
+  /**
+   * A peer's count of durable votes and entries is persisted after this delay, unless another write comes
+   * first.
+   */
   marksDelayMs: 100,
 
   /** Interval of progress reports to the observer. */

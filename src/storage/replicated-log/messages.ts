@@ -45,7 +45,7 @@ export type Message =
     }
   | { readonly kind: 'heard'; readonly term: number; readonly round: number }
   | { readonly kind: 'timeout-now'; readonly term: number }
-  /** Requests what the receiver knows of the sender's promises; see `recovery.ts`. */
+  /** Asks how many durable votes and entries the receiver remembers of the sender; see `recovery.ts`. */
   | { readonly kind: 'recall' }
   | {
       readonly kind: 'recalled';
@@ -53,7 +53,7 @@ export type Message =
       readonly last: Position;
       /** Whether the sender's disk has never held anything. */
       readonly isBlank: boolean;
-      /** The number of the requester's promises that the responder remembers. */
+      /** The number of the requester's durable votes and entries that the responder remembers. */
       readonly mark: number;
       readonly seats: readonly Seat[];
     };
@@ -84,8 +84,8 @@ const writer = new ByteWriter(64 * 1024);
 export interface Sender {
   readonly id: number;
   /**
-   * The total number of promises that the sender has made durable. Receivers remember it on the sender's
-   * behalf.
+   * The total number of votes and entries that the sender has made durable. Receivers remember it, so that
+   * the sender can detect a loss of data.
    */
   readonly mark: number;
 }

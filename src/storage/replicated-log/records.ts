@@ -17,7 +17,7 @@ export type LogRecord =
 export interface SnapshotHead {
   readonly id: number;
   readonly ballot: Ballot;
-  /** The number of promises made durable so far; see `PeerPromises`. */
+  /** The number of votes and entries made durable so far; see `PeerPromises`. */
   readonly mark: number;
   readonly marks: ReadonlyMap<number, number>;
   /** The last entry that is in the state. */

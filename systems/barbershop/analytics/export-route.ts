@@ -33,7 +33,8 @@ export function exportRoute<Name extends Table, Row, Tables>(
       if (id === undefined) throw new HoldfastError('invalid_argument', 'after must be a key such as 7,0.');
       const rows = await read(sql<Row>`${select([Number(id), Number(seq)])} LIMIT ${limits.pageRowsMax}`);
       const [last] = await read(sql<{ id: number | null }>`SELECT MAX(id) AS id FROM ${sql.id(idsFrom)}`);
-      // Facts are permanent, so they must not come from a commit that a crash could still undo.
+      // The warehouse keeps exported rows permanently, so they must not come from a commit that a crash could
+      // still undo.
       await database.settled();
       return { rows: rows.map(toRow), lastId: last?.id ?? 0 };
     },

@@ -18,8 +18,8 @@ export type ExtractorContext = Pick<ServiceContext, 'name' | 'calls' | 'env' | '
 
 /**
  * Loads one source. The first run reads the retained events, then the exported tables, then the events since.
- * In this order the tables correct what an older release changed without an event, and the later events
- * bring what changed or was erased while the tables were read.
+ * The tables supply changes that an older release made without an event, and the later events supply changes
+ * and deletions made while the tables were read.
  */
 export class Extractor {
   readonly source: Source;
@@ -101,7 +101,8 @@ export class Extractor {
     const [batch, isFull] = this.#newBatch();
     let { tables, after } = this.#checkpoint.backfill;
     const table = tables[0] as Table;
-    // Unlike facts, barbers are replaced: those who are no longer exported have been deleted.
+    // The barbers table is replaced rather than appended to, because barbers who are no longer exported have
+    // been deleted.
     const first = table === 'barbers' && after[0] === 0 ? 'TRUNCATE dim_barber' : undefined;
     do {
       const { rows, lastId } = await this.#page(table, after, signal);
@@ -131,7 +132,10 @@ export class Extractor {
     throw new HoldfastError('unavailable', `The export of ${table} ended with status ${response.status}.`);
   }
 
-  /** The source has a new database, whose ids mean something else. The old facts move to Parquet files. */
+  /**
+   * Starts over because the source has a new database, whose ids refer to other rows. The old facts move to
+   * Parquet files.
+   */
   async #startOver(): Promise<void> {
     const prefix = `${this.#warehouse.file}.${this.#checkpoint.cursor.stream}`;
     const moves = this.source.targets.map(

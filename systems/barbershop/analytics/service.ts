@@ -67,7 +67,8 @@ export function analyticsService({ intervalMs }: { readonly intervalMs: number }
       status,
     },
     schedules: {
-      // The ETL logs its own failures, and the next run is their retry. Runs that wait for it share one.
+      // The ETL logs its own failures, and the next scheduled run retries. Runs that queue behind the current
+      // one are merged.
       etl: {
         everyMs: intervalMs,
         overlap: 'allow',

@@ -27,7 +27,7 @@ export function changeRoutes(
       const text = 'after must be the time of the last change that is known, or 0.';
       throw new HoldfastError('invalid_argument', text);
     }
-    // This is not thrown, because it is not a failure to log.
+    // The error is returned instead of thrown, so that it is not logged as a failure.
     if (draining.signal.aborted)
       return reply.code(503).send({ detail: 'This instance stops: try another.' });
     return reply

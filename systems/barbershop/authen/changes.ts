@@ -21,8 +21,8 @@ export class Changes {
   }
 
   /**
-   * Must run in the exclusive transaction that changes the user, so that a change that becomes visible later
-   * has a higher time, whatever the instances' clocks say.
+   * Records a change. It must run in the exclusive transaction that changes the user, so that a change that
+   * commits later has a higher timestamp, whatever the instances' clocks say.
    */
   async note(tx: Transaction<Tables>, userId: number): Promise<void> {
     const nowMs = Math.ceil(this.#clock.wallMs());
@@ -34,7 +34,7 @@ export class Changes {
       .execute();
   }
 
-  /** Wakes this instance's waiters after that transaction, so that they need not poll for it. */
+  /** Wakes this instance's long polls after the transaction of `note` has committed. */
   noted(): void {
     this.#noted.abort();
     this.#noted = new AbortController();

@@ -79,7 +79,7 @@ export const handlers: Handlers<typeof AuthenApi, Context, unknown, SignedIn> = 
   keys: (_, { state }) => state.keys.publicKeys,
 };
 
-/** Each operation sends only the fields that its output names. */
+/** Maps a user to all response fields. Each operation sends only those that its output schema names. */
 const shown = (user: User) => ({
   id: user.id,
   username: user.username,

@@ -22,7 +22,7 @@ export interface Tables {
 /** Each entry advances the schema by one version. Released entries must not change. */
 export const migrations: Migrations<Tables> = [
   [
-    // Tokens that name another `session` are invalid.
+    // A token is invalid unless its session number equals the `session` column.
     `CREATE TABLE users (
       id {id},
       username TEXT NOT NULL UNIQUE,

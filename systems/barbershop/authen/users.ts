@@ -212,13 +212,16 @@ export class Users {
     return wasThere;
   }
 
-  /** Records for the followers of changes that a deletion has erased the user. */
+  /** Adds an erased user to the change feed. */
   async noteErased(id: number): Promise<void> {
     await this.#database.exclusively((tx) => this.#changes.note(tx, id));
     this.#changes.noted();
   }
 
-  /** Changes something that other services cache, and records that for them. They do not cache the rating. */
+  /**
+   * Changes user data that other services cache, and adds it to the change feed. They do not cache the
+   * rating.
+   */
   async #change(
     query: (tx: Transaction<Tables>) => { executeTakeFirst(): Promise<User | undefined> },
     publish?: (tx: Transaction<Tables>, user: User) => Promise<void>,

@@ -88,7 +88,7 @@ export class Bookings {
         throw new ApiError('taken', undefined, 'This slot is taken.');
       return { customerId, employeeId, ...slot, price: hours.price, timeZone: hours.time_zone };
     };
-    // Most losers of a race are refused here, without a write lock or a call to authen.
+    // Most requests that lose a race for a slot are refused here, without a write lock or a call to authen.
     await offerIn(database, await this.hoursOf(employeeId));
     await this.#requireBarber(employeeId);
     const appointment = await guard.write(memberKeys({ customerId, employeeId }), async (tx) => {

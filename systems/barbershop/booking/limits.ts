@@ -9,7 +9,7 @@ export const limits = {
   noticeWaitMs: 500,
   /** How long before an appointment its customer is reminded. */
   reminderMs: 86_400_000,
-  /** How often a reminder checks whether a deletion in its grace period was called off. */
+  /** How often a reminder checks whether a pending account deletion was cancelled. */
   reminderPauseMs: 600_000,
   appointmentsListedMax: 1_000,
 } as const;

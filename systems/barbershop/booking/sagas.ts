@@ -23,7 +23,8 @@ const inChat = { service: 'chat', action: 'post-notice', attemptsMax: Number.POS
 /** Commits if the barber confirms, and is aborted otherwise. */
 const booking = defineSaga('booking', Booking)
   .using<ServiceContext<Tables>>()
-  // The transaction that starts the saga has taken the slot, so only the winner of a race has a saga.
+  // The database transaction that starts the saga has already reserved the slot, so this step only needs a
+  // compensation.
   .local('hold', { run() {}, compensate: ({ tx, input }) => release(tx, input.id, 'cancelled') })
   .remote('post-request', { ...inChat, input: ({ input }) => noticeOf(input, 'requested') })
   .waitFor('reply', {

@@ -78,7 +78,7 @@ export const AnalyticsApi = defineApi(
       output: BarberReport,
       errors: notFound,
     },
-    // A first run may have a long backfill to wait for.
+    // Runs the ETL. The first run may take long, because it includes the backfill.
     runEtl: {
       http: 'POST /etl/run',
       auth: 'required',

@@ -58,7 +58,7 @@ export const BookingApi = defineApi(
       output: Appointment,
       responseHeaders: z.object({ 'x-transaction-id': z.string() }),
       errors: { ...notFound, taken: { status: 409 } },
-      // It is sent only once, so its one attempt gets the whole time.
+      // This request is not retried, so its only attempt gets the whole timeout.
       timeoutMs: 6_000,
     },
     appointments: { http: 'GET /appointments', auth: 'required', output: z.array(Appointment) },

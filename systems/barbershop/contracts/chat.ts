@@ -6,7 +6,8 @@ import { ById, Detail, listOf, Names, notFound, parseId, status, Time, urlParame
 function whole(name: string, min: number, max?: number) {
   const error = `${name} must be a whole number from ${min} ${max === undefined ? 'on' : `to ${max}`}.`;
   const inRange = (value: number): boolean => value >= min && value <= (max ?? limits.seqMax);
-  // The pattern admits a blank, which is then refused as not in range. Otherwise it would count as absent.
+  // The pattern accepts an empty string, which the range check then refuses. Otherwise it would count as
+  // absent.
   const Digits = z.string().regex(/^\d{0,10}$/, error);
   return urlParameter(Digits.transform((text) => Number.parseInt(text, 10)).refine(inRange, error));
 }

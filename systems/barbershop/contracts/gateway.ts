@@ -7,7 +7,7 @@ const Deletion = z.object({
   grace_s: z.number().optional(),
 });
 
-/** For clients only: the gateway itself serves these, with deletion/route.ts. */
+/** A contract for typed clients only. The gateway serves these operations itself, with deletion/route.ts. */
 export const GatewayApi = defineApi('gateway', {
   deleteAccount: { http: 'DELETE /accounts/:id', status: [204, 202], input: Deletion, idempotent: false },
   cancel: { http: 'POST /transactions/:id/cancel', status: 202, input: z.object({ id: z.string() }) },

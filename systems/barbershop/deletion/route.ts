@@ -11,7 +11,7 @@ const now = defineTwoPhaseCommit('delete-account', {
   participants: ['authen', 'chat', 'booking'],
 });
 
-// The request has been accepted, so an outage delays the deletion and does not end it.
+// The deletion has already been accepted, so a step is retried through an outage instead of failing.
 const at = (service: string) => ({ service, attemptsMax: Number.POSITIVE_INFINITY });
 
 const later = defineSaga('delete-account-later', Deletion)
@@ -30,7 +30,7 @@ const Query = z.object({
 
 const isAdmin = ({ user, isLab }: RouteCaller): boolean => isLab || user?.claims.user_type === 'admin';
 
-/** The gate watches the registry for as long as the coordinator runs. */
+/** `UpgradeGate` watches the registry for as long as the coordinator runs. */
 let gate: UpgradeGate | undefined;
 
 /** `DELETE /accounts/:id`, which the gateway coordinates. */

@@ -87,7 +87,10 @@ function nextSaturday(): string {
   return new Date(Date.UTC(day.getFullYear(), day.getMonth(), day.getDate())).toISOString().slice(0, 10);
 }
 
-/** The first demo user marks the demo as started for later runs, even if other users have signed up since. */
+/**
+ * The first demo user's existence tells later runs that the demo was started, even if other users have signed
+ * up since.
+ */
 async function firstUser(gateway: string, anna: Person): Promise<Guest> {
   const known = await Guest.signIn(gateway, anna);
   if (known !== undefined) return known;

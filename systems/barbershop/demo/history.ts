@@ -26,7 +26,8 @@ export async function addHistory(
   }
   const post = (path: string, body?: object) =>
     send(addressOf('analytics'), 'POST', `${etlPath}/${path}`, body, { [keyHeader]: clusterKey });
-  // The run comes first: if the services have new databases, it sets the old facts aside.
+  // The ETL runs before the import, because if the services have new databases, it archives the existing
+  // facts.
   await retryTransient(() => post('run'));
   await retryTransient(() => post('import', history));
 }

@@ -32,7 +32,7 @@ export async function startClients(context: DrillContext): Promise<Clients> {
       return new ChatClients({ url, guests: members, connectionsEach: 1, restMs, receiptMs, onSent });
     }),
   );
-  // Only the engines have replicas and cache nodes of their own to break.
+  // Only with `--engines` are there database replicas and cache nodes to break.
   const hasEngines = context.instancesOf('postgres').length > 0;
   const pairs = talks.map((talk) => talk.guests);
   const stopRatings = hasEngines ? startRatings(guests, pairs, context.record) : undefined;

@@ -36,7 +36,7 @@ export class RetryingSender {
       if (chatter.socket.readyState === chatter.socket.OPEN) chatter.say(`${id}.`, id);
       const receipt = await chatter.hears(`${id}.`, timeoutMs).catch(() => undefined);
       if (receipt?.seq !== undefined) return receipt.seq;
-      // An instance that hangs would never close it.
+      // The socket is terminated, because an instance that hangs would never complete a close.
       chatter.socket.terminate();
       await chatter.closed;
       await this.#reconnect();

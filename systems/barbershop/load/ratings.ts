@@ -39,7 +39,8 @@ export function startRatings(
       const rating = (10 + (count % 40)) / 10;
       await attempt(async () => {
         const rate = (): Promise<void> => guests.rate(customer, employee, rating);
-        // The gateway does not resend a PATCH whose instance died. The client knows that it may.
+        // The gateway does not retry a PATCH whose instance died. The client does, because it knows that a
+        // rating is idempotent.
         await rate().catch(() => {
           unknown.add(rating);
           return rate();

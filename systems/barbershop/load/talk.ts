@@ -14,7 +14,7 @@ export interface TalkOptions {
   readonly connectionsEach: number;
   /** Pause between an acknowledgement and the next message. */
   readonly restMs: number;
-  /** Without a receipt by then, the message is resent on a new connection. */
+  /** A message that is not acknowledged within this time is resent on a new connection. */
   readonly receiptMs: number;
   readonly onSent: (sent: SentMessage) => void;
 }
@@ -39,7 +39,7 @@ export class ChatClients {
   readonly #options: TalkOptions;
   readonly #speakers: readonly Speaker[];
   readonly #running: Promise<unknown>;
-  /** The place of each message that was acknowledged, by its id. */
+  /** The position in the chat of each acknowledged message, by its id. */
   readonly #places = new Map<string, number>();
   #isOver = false;
 

@@ -12,7 +12,7 @@ import { problemOf } from './session/problems.ts';
 
 interface FormState {
   readonly isBusy: boolean;
-  /** Why it was refused. */
+  /** Why the server rejected the form. */
   readonly problem?: string;
   readonly fields?: InvalidInput['fields'];
 }

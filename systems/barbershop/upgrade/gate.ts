@@ -14,7 +14,7 @@ const isOld = ({ metadata, incarnation }: Instance): boolean =>
   metadata === undefined && incarnation !== 'fixed';
 
 /**
- * Holds back transactions and the ETL during a rolling upgrade. An old instance would serve a user whom a
+ * Blocks transactions and the ETL during a rolling upgrade. An old instance would serve a user whom a
  * prepared deletion has locked, and its writes would never reach the warehouse. It stays in the registry
  * until it has finished its last request, or until its lease ends.
  */

@@ -51,8 +51,8 @@ export class StoreClients {
   }
 
   /**
-   * Checks that every replica eventually covers each session's token, has every acknowledged write and equals
-   * the others, and that the sessions' history was causally consistent.
+   * Checks that every replica eventually accepts each session's causal token, has every acknowledged write
+   * and equals the others, and that the sessions' history was causally consistent.
    */
   async check(): Promise<readonly Check[]> {
     const behind = await this.#behind(this.#settledByMs());

@@ -22,8 +22,8 @@ export interface SessionOptions {
 
 /**
  * One sequential client. It carries its causal metadata along, and moves to the next replica when one does
- * not respond or does not cover that metadata. It mostly writes its own keys, once each and with the key as
- * the value; all of those must exist in the end.
+ * not respond or lacks the writes that the metadata refers to. It mostly writes its own keys, once each and
+ * with the key as the value; all of those must exist in the end.
  */
 export class Session {
   readonly name: string;

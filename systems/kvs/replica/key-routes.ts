@@ -26,10 +26,10 @@ interface ListRoute {
 }
 
 /**
- * Adds the key routes. Handlers return nothing: the store calls back, synchronously for a covered read,
- * without a promise in between. Of several errors the first in this order is reported: the body is not a JSON
- * object; the key is invalid; the value is missing; `copies` is invalid. Returns the routes of single keys
- * for `serveDirectly`.
+ * Adds the key routes. Handlers return nothing: the store calls back, synchronously for a read whose
+ * dependencies are applied, without a promise in between. Of several errors the first in this order is
+ * reported: the body is not a JSON object; the key is invalid; the value is missing; `copies` is invalid.
+ * Returns the routes of single keys for `serveDirectly`.
  */
 export function addKeyRoutes(
   app: FastifyInstance,
@@ -60,7 +60,7 @@ export function addKeyRoutes(
     const prefix = oneText(query.prefix, 'prefix') ?? '';
     const after = oneText(query.after, 'after');
     const limit = limitIn(oneText(query.limit, 'limit'));
-    // No key is empty, so this only checks that the token is covered, and waits for that like any read.
+    // No key is empty, so this read only waits until the replica has applied the token's dependencies.
     store.get({ key: '', token: tokenOf(body, headers) }, (outcome) => {
       if (!('token' in outcome)) {
         responses.send(reply, outcome);

@@ -19,7 +19,7 @@ function isTooLong(key: string): boolean {
   return key.length > 2 * most || [...key].length > most;
 }
 
-/** No valid token contains this character, so no replica ever covers it. */
+/** No valid token contains this character, so every replica treats it as foreign. */
 const notOurs = '?';
 
 /** Returns the client's causal metadata, or the empty string. The body takes precedence over the header. */

@@ -8,7 +8,10 @@ import { limits } from './limits.ts';
 import { csvOf } from './products-file.ts';
 import { parseOrder, productNameFromUrl, requestIdOf } from './requests.ts';
 
-/** Nothing was changed, except perhaps after a timeout: a retry with the same id returns the outcome. */
+/**
+ * The errors for a failed disk write. Nothing was changed, except perhaps after a timeout; a retry with the
+ * same id returns the outcome.
+ */
 const unwritten = {
   full: 'the disk is full: nothing was changed; free disk space, or try again later',
   busy: 'too many writes are pending: nothing was changed; try again later',

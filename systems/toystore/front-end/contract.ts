@@ -3,7 +3,7 @@ import { z } from 'zod';
 
 const wrongQuantity = 'quantity must be a whole number, 1 or more';
 
-/** A quantity that cannot be counted exactly is more than is in stock anyway. */
+/** A quantity beyond the safe integer range is capped, since it exceeds the stock anyway. */
 const countable = (quantity: number | string): number =>
   Math.min(Number(quantity), Number.MAX_SAFE_INTEGER);
 

@@ -54,7 +54,7 @@ export class Orders {
   }
 }
 
-/** The order service's statuses that are failures of the contract. */
+/** Maps the order service's HTTP statuses to the errors that the contract declares. */
 const reasons = new Map([
   [400, 'out_of_stock'],
   [404, 'not_found'],

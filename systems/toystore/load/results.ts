@@ -12,7 +12,7 @@ export interface LoadPart extends CustomerLatencies {
   readonly endMs: number;
 }
 
-/** `as it is`: an external front end. */
+/** Whether the front end's cache was on. `as it is` means an external front end, whose setting is unknown. */
 export type Cache = 'on' | 'off' | 'as it is';
 
 /** The results of a load run. Times are on this process's clock. */

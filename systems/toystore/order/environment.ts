@@ -58,7 +58,10 @@ export function readEnvironment(variables: Variables): OrderEnvironment {
   };
 }
 
-/** The replica that `ORDER_ID` names; else the one with this address or this port; else the first. */
+/**
+ * Returns this process's replica: the one that `ORDER_ID` names, else the one with its address or port, else
+ * the first.
+ */
 function ownMember(
   { ORDER_ID: id, ORDER_ADDRESS: address }: VariablesOf<typeof schema>,
   members: readonly Member[],

@@ -117,9 +117,10 @@ export class OrderReplica {
   }
 
   /**
-   * After a process pause, a buffered request is read with the close of its connection right behind it.
-   * Another replica has long since responded to its caller, perhaps that the order failed, so the request
-   * must have no effect. The close is known two event loop turns from now.
+   * Runs `act` only if the client is still connected. After a pause of this process, a buffered request may
+   * be followed at once by the close of its connection. Another replica has then responded to the caller,
+   * perhaps that the order failed, so the request must have no effect. The close is detected within two
+   * event-loop turns.
    */
   #ifStillConnected(ticket: number, act: () => void): void {
     this.#clock.setTimer(0, () => {

@@ -36,7 +36,7 @@ export function orderService(environment: OrderEnvironment, exit: () => void): S
       replica = new OrderReplica({ clock: context.host.clock, catalog: catalogClient(context), log, book });
       addOpenRoutes(app, { book, log, replica });
       addOrderRoutes(app, { book, log, replica }, context);
-      // Hooks run in reverse order, so the log closes after this.
+      // Close hooks run in reverse order, so the log closes after the replica.
       app.addHook('onClose', async () => replica?.close());
     },
   });

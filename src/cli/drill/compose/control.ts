@@ -16,8 +16,9 @@ const commands: Partial<Record<Action, readonly string[]>> = {
 };
 
 /**
- * Does for a drill what `up` does, through `docker compose`. An instance is the Compose service of its name.
- * Docker's restart policy ignores a container that was killed by a user, so healing starts it.
+ * Carries out a drill's actions through `docker compose` instead of `up`. Each instance is the Compose
+ * service of the same name. Docker's restart policy ignores a container that a user killed, so recovery
+ * starts it explicitly.
  */
 export function composeControl(compose: DockerCompose, rows: readonly DrilledProcess[]): DrillControl {
   /** The instances that were acted on since all were last healthy. */

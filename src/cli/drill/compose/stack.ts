@@ -63,7 +63,10 @@ export async function openStack(
   return { client: composeControl(compose, rows), rows, planned, close: () => clients.close() };
 }
 
-/** A scenario reads the services' databases, and only a service's own containers have its password. */
+/**
+ * Collects the services' database URLs for a scenario, since only a service's own containers have its
+ * password.
+ */
 async function databaseUrls(
   compose: DockerCompose,
   topology: Topology,

@@ -18,7 +18,7 @@ export function actionWarnings(
 }
 
 /**
- * Callers of a service fail over to another instance, if there is one. That does not hold for the other
+ * Warns if no other instance can take over. It applies to services and the gateway, not to the other
  * servers.
  */
 function lonelyText(row: ProcessRow, rows: readonly ProcessRow[], meant: readonly ProcessRow[]): string[] {

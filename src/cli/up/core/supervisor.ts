@@ -27,7 +27,7 @@ export type Command = 'start' | 'stop' | 'restart' | 'kill' | 'pause' | 'resume'
 export interface StatusReport {
   readonly state: ReportedState;
   readonly incarnation?: string | undefined;
-  /** Whether a registry lists it yet; undefined when none ever will. */
+  /** Whether a registry lists the process yet. Undefined if it does not register. */
   readonly listed?: boolean | undefined;
 }
 
@@ -84,7 +84,9 @@ interface Incarnation {
   asked: boolean;
   /** When it first reported ready. */
   readyMs: number | undefined;
-  /** It reports ready, but so did its predecessor, which then crashed. */
+  /**
+   * The process reports ready, but so did its predecessor before crashing, so it does not count as ready yet.
+   */
   onProbation: boolean;
 }
 
@@ -195,7 +197,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     const current = this.#current;
     if (current === undefined) return [{ kind: 'cancel-timer' }];
     current.asked = true;
-    // A second SIGTERM would abort its requests in flight.
+    // A draining process gets no second SIGTERM, which would abort its requests in flight.
     if (current.draining) return [];
     current.draining = true;
     const effects: SupervisorEffect[] = [
@@ -222,7 +224,8 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     current.incarnation = incarnation ?? current.incarnation;
     current.listed = listed;
     if (state === 'draining' && !current.draining) {
-      // Another process signalled it. It gets the same drain timeout as if the supervisor had.
+      // Another process has signalled this one to stop. It gets the same drain timeout as if the supervisor
+      // had done so.
       current.draining = true;
       return [{ kind: 'set-timer', delayMs: limits.drainMaxMs }];
     }

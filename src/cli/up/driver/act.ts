@@ -8,8 +8,9 @@ import type { Ejection } from './ejector.ts';
 import type { Member } from './member.ts';
 
 /**
- * Acts on all members concurrently, except for restarts, which are rolling so that a service with several
- * instances stays available. The next one stops only when the previous is ready and callers know it.
+ * Acts on all processes concurrently, except for restarts, which are rolling so that a service with several
+ * instances stays available. The next one stops only when the previous is ready and its callers have
+ * discovered it.
  */
 export async function actOnAll(
   members: readonly Member[],

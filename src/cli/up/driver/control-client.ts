@@ -32,7 +32,7 @@ export interface ControlClient {
 /** The drill operations of a running `up`. */
 export interface DrillClient {
   /**
-   * Starts a drill, which this process holds until it is stopped or the process exits. The signal is aborted
+   * Starts a drill, which lasts until it is stopped or this process exits. The returned signal is aborted
    * then. Rejects with `failed_precondition` if the drill cannot start now.
    */
   hold(request: DrillRequest): Promise<AbortSignal>;

@@ -143,7 +143,9 @@ export class Drills {
     held.over.resolve(healed);
   }
 
-  /** A paused process cannot receive the empty fault plan, so it is resumed first. */
+  /**
+   * Removes all faults. A paused process is resumed first, because it could not receive the empty fault plan.
+   */
   async #heal(): Promise<boolean> {
     const { fleet, injector } = this.#options;
     const revived = fleet.revive();

@@ -46,7 +46,7 @@ export class Fleet {
     }));
   }
 
-  /** Resolves service and instance names to distinct members. Throws `not_found` for an unknown name. */
+  /** Resolves service and instance names to distinct processes. Throws `not_found` for an unknown name. */
   named(names: readonly string[]): Member[] {
     const found = names.flatMap((name) => {
       const meant = this.members.filter(({ spec }) => spec.instance === name || spec.service === name);
@@ -132,14 +132,14 @@ export class Fleet {
   }
 }
 
-/** Waits until each member is ready, or an operator has stopped or paused it. */
+/** Waits until each process is ready, or an operator has stopped or paused it. */
 async function settled(members: readonly Member[], waitMs: number): Promise<boolean> {
   const isCalm = ({ state }: SupervisorView): boolean => ['ready', 'paused', 'stopped'].includes(state);
   const calm = await Promise.all(members.map((member) => member.until(isCalm, Math.max(0, waitMs))));
   return calm.every(Boolean);
 }
 
-/** Waits until each member has stopped, and all of its output has arrived. */
+/** Waits until each process has stopped, and all of its output has arrived. */
 async function stopped(members: readonly Member[], waitMs: number): Promise<void> {
   await Promise.all(members.map((member) => member.until(({ state }) => state === 'stopped', waitMs)));
   await Promise.all(members.map(({ quiet }) => quiet));

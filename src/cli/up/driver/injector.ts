@@ -9,7 +9,7 @@ const path = '/_holdfast/faults';
 /** Injects faults into the services of a topology, and removes them. */
 export class Injector {
   readonly #clusterKey: string;
-  /** The members that may have active faults. A restarted process has none. */
+  /** The processes that may have active faults. A restarted process has none. */
   #afflicted: ReadonlySet<Member> = new Set();
   #work: Promise<unknown> = Promise.resolve();
 

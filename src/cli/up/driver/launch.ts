@@ -6,7 +6,7 @@ import {
   type ProcessSpec,
 } from '../../../operations/topology/index.ts';
 
-/** It is not compiled, so it lies in `src` in the package too. */
+/** resolve.mjs is not compiled, so it is in `src` in the published package too. */
 const resolver = new URL('../../../../src/cli/resolve.mjs', import.meta.url).href;
 
 /** Node's arguments that let a user's own program import TypeScript. */

@@ -16,7 +16,7 @@ import {
 import type { Guard } from './guard.ts';
 import { LineSplitter } from './lines.ts';
 
-/** What a member needs of the `up` it belongs to. */
+/** What a supervised process needs from the `up` that runs it. */
 export interface MemberDependencies {
   readonly guard: Guard;
   launch(spec: ProcessSpec): ChildProcess;
@@ -63,7 +63,7 @@ export class Member {
     return this.#reported;
   }
 
-  /** Everything is stopping: a rolling restart that is still in progress must not start it again. */
+  /** Prevents further starts during shutdown, such as by a rolling restart that is still in progress. */
   retire(): void {
     this.#isRetired = true;
   }
@@ -193,7 +193,7 @@ export class Member {
   #exited(child: ChildProcess, pid: number, output: CrashOutput): void {
     signalGroup(pid, 'SIGKILL');
     this.#surroundings.guard.remove(pid);
-    // A grandchild may hold the pipes open: then they are not waited for.
+    // A grandchild may hold the output pipes open, so the wait for them is bounded.
     this.#outputEnded = new Promise((resolve) => {
       setTimeout(resolve, limits.lastOutputWaitMs);
       child.once('close', () => resolve());

@@ -1,7 +1,7 @@
 import type { Attributes, Exporter, LogRecord } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../../limits.ts';
 
-/** The name of `up`'s own lines. */
+/** The name under which `up` logs its own lines. */
 export const supervisorLogName = 'holdfast';
 
 /** What a line of `up` is about. */

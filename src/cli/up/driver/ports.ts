@@ -88,7 +88,7 @@ function* candidates(reserved: readonly WantedPort[]): Generator<number> {
 
 async function describe({ spec, port, code }: Attempt<WantedPort>, config?: string): Promise<string> {
   const { service } = spec;
-  // The ports of the engines are in their data, not in a config.
+  // An engine's ports are stored in its data folder, so changing the config would not help for those.
   const way = config ? `give ${service} another port in ${config}` : `choose another --data for ${service}`;
   if (code === 'EACCES') return `Port ${port} needs privileges that this user lacks: ${way}.`;
   if (code !== 'EADDRINUSE') return `Port ${port} cannot be listened on (${code}): ${way}.`;

@@ -68,7 +68,10 @@ export class InspectorSession {
     this.#child = child.once('exit', () => this.#clock.release());
   }
 
-  /** Kills the instance once it is seen at a breakpoint, where neither it nor any other could drain. */
+  /**
+   * Kills the instance if it is paused at a breakpoint, because the stopped clock would keep every process
+   * from draining.
+   */
   stop(): void {
     const beforeMs = this.#clock.stoppedMs();
     setInterval(() => {

@@ -1,6 +1,7 @@
-// The clock that all processes share under `up --inspect`. The inspected process keeps a limit a little
-// ahead of the time, and no process reads a time beyond that limit. At a breakpoint the limit stays where it
-// is, so time stands still everywhere: no deadline passes, no lease expires, and no heartbeat is missed.
+// The clock that all processes share under `up --inspect`. The inspected process keeps moving a limit
+// slightly ahead of the current time, and no process reads a time beyond that limit. At a breakpoint the
+// limit stops moving, so time stands still everywhere: no deadline passes, no lease expires, and no heartbeat
+// is missed.
 
 import { openSync, readSync, writeSync } from 'node:fs';
 import { limits } from '../../limits.ts';

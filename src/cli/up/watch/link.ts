@@ -28,7 +28,8 @@ registerHooks({
 const source = (code: string): string => `data:text/javascript,${encodeURIComponent(code)}`;
 let failure: unknown;
 for (const entry of entries) {
-  // All modules are linked before the first one runs, and the first one throws.
+  // Node links all modules before it runs the first, and the first one here throws, so none of the user's
+  // code runs.
   const imports = [source('throw "linked"'), entry].map((url) => `import ${JSON.stringify(url)};`);
   const thrown: unknown = await import(source(imports.join(''))).catch((error: unknown) => error);
   if (thrown !== 'linked') failure ??= thrown;

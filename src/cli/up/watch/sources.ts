@@ -86,7 +86,7 @@ function run(command: readonly string[]): Promise<{ message: unknown; error: str
     output += String(chunk);
   });
   return new Promise((resolve) => {
-    // Without the checker the restart itself shows what is wrong.
+    // If the checker cannot be started, the check passes, and the restart itself shows any error.
     child.on('error', () => resolve({ message, error: undefined }));
     child.on('close', (code) => {
       const [first = ''] = output.split(/\n\s+at |\nNode\.js v/);

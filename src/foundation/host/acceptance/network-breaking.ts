@@ -83,7 +83,7 @@ export async function closesOnDestroy(stage: NetworkStage): Promise<void> {
 }
 
 export async function resetsThePeer(stage: NetworkStage): Promise<void> {
-  // An idle peer learns of it without writing a byte.
+  // An idle peer notices the closed connection without writing a byte.
   const pair = await connected(stage);
   pair.server.do((connection) => connection.destroy());
   await stage.until(() => pair.client.closes && pair.server.closes, 'both are closed');

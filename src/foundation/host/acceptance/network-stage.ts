@@ -2,7 +2,7 @@ import type { Address, Network } from '../network.ts';
 import type { Stage } from './stage.ts';
 
 export interface NetworkStage extends Stage {
-  /** The two sides; they may be the same. */
+  /** The networks of the server and the client, which may be the same object. */
   readonly server: Network;
   readonly client: Network;
   /** Where `server` listens and `client` finds it. */

@@ -9,8 +9,9 @@ export interface SeedEnvironment {
 }
 
 /**
- * The seed of a random test, a whole number below 2^31: SEED from the environment, else a new one. Prints the
- * command that replays it from the folder of the repository. `test`: the `import.meta.url` of the test.
+ * Returns the seed of a random test, an integer below 2^31: SEED from the environment, or else a new one.
+ * Prints the command that replays the test from the repository's root. `test` is the test's
+ * `import.meta.url`.
  */
 export function seedOf(
   test: string,

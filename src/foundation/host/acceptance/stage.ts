@@ -19,7 +19,7 @@ export async function untilReal(condition: () => boolean, what: string): Promise
   }
 }
 
-/** Runs a test's body on a stage of its own. */
+/** Runs a test's body in a fresh test environment. */
 export function on<S extends Stage>(
   make: MakeStage<S>,
   body: (stage: S) => Promise<void>,

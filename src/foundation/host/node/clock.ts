@@ -11,7 +11,10 @@ const nodeDelayMsMax = 2 ** 31 - 1;
 /** Cancelled timers may stay in the queue up to this many, or up to as many as there are live ones. */
 const cancelledKeptMax = 1024;
 
-/** Timers of at least this delay are staged, up to this many. Most are timeouts, cancelled within moments. */
+/**
+ * Timers with at least this delay wait in a list of bounded length before they enter the queue. Most are
+ * timeouts that are cancelled almost at once.
+ */
 const stagedDelayMsMin = 10;
 const stagedMax = 512;
 
@@ -63,7 +66,8 @@ export class NodeClock implements Clock {
 
   readonly #onCancel = (): void => {
     this.#live--;
-    // An unreferenced wake-up lets the process end; clearing it would cost a new one for the next timer.
+    // `unref` lets the process exit. Clearing the Node timer instead would mean creating another for the next
+    // timer.
     if (this.#live === 0) this.#wake?.unref();
     const cancelled = this.#queue.size - this.#live;
     if (cancelled > cancelledKeptMax && cancelled > this.#live) this.#queue.retain(isLive);
@@ -93,9 +97,9 @@ export class NodeClock implements Clock {
 
   #fireDue(): void {
     this.#wake = undefined;
-    // Timers set from here on see a wake-up that is already earlier, so only the code below arms one.
+    // Keeps callbacks that set timers from arming the Node timer, so that only the code below arms it.
     this.#wakeMs = Number.NEGATIVE_INFINITY;
-    // Read once: a timer that sets the next one at zero delay must let input and output have their turn.
+    // The time is read once, so that a chain of zero-delay timers cannot starve I/O.
     const nowMs = performance.now();
     if (this.#stagedDueMs <= nowMs) this.#enqueueStaged();
     try {

@@ -8,8 +8,8 @@ import type { Address, Connection, ConnectionHandlers } from '../network.ts';
 import { networkFailure } from './failure.ts';
 
 /**
- * One TCP connection. With no fault injected both lanes are bypassed and bytes go straight between the socket
- * and the handlers.
+ * One TCP connection. Unless a fault is injected, bytes bypass the two fault queues (`Lane`) and go straight
+ * between the socket and the handlers.
  */
 export class NodeConnection implements Connection {
   readonly remote: Address;

@@ -55,7 +55,8 @@ export class NodeDisk implements Disk {
   remove(path: string, done: Done<void>): void {
     this.#act('nothing', done, (settle) =>
       unlink(path, (error) => {
-        // POSIX names two codes for the unlinking of a folder; a real EPERM comes back from rmdir as well.
+        // POSIX allows EISDIR or EPERM for unlinking a folder. If permission is really denied, rmdir fails
+        // too.
         if (error !== null && (error.code === 'EISDIR' || error.code === 'EPERM')) rmdir(path, settle);
         else settle(error);
       }),

@@ -37,7 +37,7 @@ export class NodeNetwork implements Network {
     const server = createServer({ allowHalfOpen: true, noDelay: true });
     let settled = false;
     server.on('error', (error) => {
-      // Once listening, an error is one connection that could not be accepted: its peer sees it closed.
+      // After listening has begun, an error only means that one connection could not be accepted.
       if (settled) return;
       settled = true;
       ready({ ok: false, failure: networkFailure(error, 'unreachable') });

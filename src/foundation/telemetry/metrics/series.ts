@@ -72,7 +72,10 @@ export class Family<Series> {
     this.#make = make;
   }
 
-  /** Beyond `seriesMax` combinations all further ones share a series, as OpenTelemetry has it. */
+  /**
+   * Returns the series for these attribute values. Beyond `seriesMax` combinations, all further ones share
+   * one overflow series, as in OpenTelemetry.
+   */
   of(...values: readonly Value[]): Series {
     let branch: Branch<Series> | undefined = this.#root;
     for (let index = 0; index < values.length; index++) branch = branch?.next(values[index]);

@@ -25,7 +25,7 @@ interface Row {
   readonly count: number;
 }
 
-/** The rows of one request. */
+/** The serialised records of one export request. */
 interface Batch {
   readonly key: string;
   readonly rows: readonly Row[];

@@ -21,7 +21,7 @@ export function explanationOf(body: Buffer, contentType: string, isSuccess: bool
       return { message: String(errorMessage), rejected: Number(Object.values(counts)[0] ?? 0) };
     }
   } catch {
-    // The status decides: a body that cannot be parsed is shown as it is, or not at all.
+    // The HTTP status decides the result, so an unparsable body is only shown as it is, or omitted.
   }
   return { message: isSuccess ? '' : body.toString(), rejected: 0 };
 }

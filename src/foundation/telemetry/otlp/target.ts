@@ -10,13 +10,13 @@ export interface ExportTarget {
   readonly url: string;
   /** An `http://` URL stays unencrypted even when the process has mutual TLS. */
   readonly isInsecure?: boolean | undefined;
-  /** Never log them. */
+  /** The request headers. They may hold credentials, so never log them. */
   readonly headers: Readonly<Record<string, string>>;
   /** `http/json` by default. */
   readonly protocol?: 'http/json' | 'http/protobuf' | undefined;
   readonly compression?: 'gzip' | 'none' | undefined;
   readonly timeoutMs?: number | undefined;
-  /** PEM texts. */
+  /** The CA, certificate and key, in PEM format. */
   readonly tls?: Readonly<Partial<Record<'ca' | 'cert' | 'key', string>>> | undefined;
 }
 

@@ -19,7 +19,10 @@ export const defaultSampling: SamplerSettings = {
   perSMax: limits.sampledPerSMax,
 };
 
-/** @internal Samples by the last 32 bits of the trace id (the lot), so that all processes agree. */
+/**
+ * Samples by the last 32 bits of the trace id (the `lot` parameter), so that all processes agree.
+ * @internal
+ */
 export class Sampler {
   readonly #settings: SamplerSettings;
   /** A trace is kept if the last 32 bits of its id are below this value. */
@@ -34,17 +37,17 @@ export class Sampler {
     this.#others = new PerSecond(settings.perSMax - settings.perSMin);
   }
 
-  /** Decides on a trace that an incoming request starts here. */
+  /** Returns whether to sample a new trace that an incoming request starts. */
   keepsNew(lot: number, nowMs: number): boolean {
     return this.#always.take(nowMs) || this.keepsOwn(lot, nowMs);
   }
 
-  /** Decides on a trace that a background call starts. */
+  /** Returns whether to sample a trace that a background call starts. */
   keepsOwn(lot: number, nowMs: number): boolean {
     return this.#isInShare(lot) && this.#others.take(nowMs);
   }
 
-  /** Decides on an incoming trace. `sampled` is the caller's decision. */
+  /** Returns whether to sample a trace that the caller propagated. `sampled` is the caller's decision. */
   keepsSent(traceId: string, sampled: boolean): boolean {
     return this.#settings.followsParent ? sampled : this.#isInShare(Number.parseInt(traceId.slice(24), 16));
   }

@@ -60,7 +60,8 @@ export class Attempt<Token> {
   }
 
   /**
-   * Restarts the timing after a request chunk is sent. `isKept`: the caller has yet to supply the next one.
+   * Restarts the timing after a request chunk is sent. `isKept` means that the caller has yet to supply the
+   * next chunk.
    */
   keepWaiting(isKept: boolean, nowMs: number): void {
     this.#countFrom(nowMs);

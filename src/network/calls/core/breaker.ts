@@ -13,7 +13,7 @@ export class Breaker {
   epoch = 0;
   /** The earliest time of the next probe, while the breaker is not closed. */
   probeAtMs = Number.NEGATIVE_INFINITY;
-  /** Why it is open. */
+  /** Why the breaker is open. */
   why = '';
   isProbing = false;
   #openings = 0;

@@ -9,7 +9,7 @@ export class RetryBudget {
   /** Starts with one second's tokens, because the very first call may need a retry. */
   #tokens: number = limits.retryBudgetPerS;
   #filledAtMs: number | undefined;
-  /** Earned by calls in the present period and in the one before it. */
+  /** Retry tokens earned by calls in the current period and in the previous one. */
   #earned = 0;
   #earnedBefore = 0;
   #periodEndsAtMs = Number.NEGATIVE_INFINITY;
@@ -29,7 +29,7 @@ export class RetryBudget {
     return true;
   }
 
-  /** Retries that could be made now, and a fraction of a further one. */
+  /** Returns the number of retries that the budget allows now, which may be fractional. */
   left(nowMs: number): number {
     this.#filledAtMs ??= nowMs + 1_000;
     const sinceMs = Math.max(0, nowMs - this.#filledAtMs);

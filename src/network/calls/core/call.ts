@@ -25,7 +25,7 @@ export class Call<Token> {
   answered: Attempt<Token> | undefined;
   /** A response has begun to reach the caller, so there are no more retries. */
   isCommitted = false;
-  /** An attempt got a failure response, broke off or timed out. */
+  /** Whether an attempt got a failure response, lost its connection or timed out. */
   hasFailed = false;
   /** Some attempt of the call may have been executed. */
   mayHaveExecuted = false;

@@ -22,7 +22,7 @@ export type UpstreamEvent<Token> =
   | {
       readonly type: 'committed';
       readonly attempt: Attempt<Token>;
-      /** The response turns the call into a stream, although its terms did not foresee that. */
+      /** The response turns the call into a stream, although the call's options did not declare one. */
       readonly isStream?: boolean | undefined;
       readonly nowMs: number;
     }
@@ -33,7 +33,7 @@ export type UpstreamEvent<Token> =
       readonly isKept: boolean;
       readonly nowMs: number;
     }
-  /** A call's `wakeAtMs` has come. */
+  /** The call's `wakeAtMs` has been reached. */
   | { readonly type: 'woken'; readonly call: Call<Token>; readonly nowMs: number }
   /** Replaces the policy, for new calls and those in flight. */
   | { readonly type: 'policy'; readonly policy: UpstreamPolicy | undefined; readonly nowMs: number }

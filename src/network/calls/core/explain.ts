@@ -37,7 +37,7 @@ export interface EndpointState {
   readonly state: InstanceState;
   readonly zone?: string | undefined;
   readonly weight: number;
-  /** Whether it is among those that the balancer chooses from. */
+  /** Whether the balancer currently chooses this instance, or why it does not. */
   readonly use: 'preferred' | 'reserve' | 'ejected' | 'avoided' | 'full' | 'not-ready';
   /** A human-readable reason. */
   readonly why: string;
@@ -46,13 +46,15 @@ export interface EndpointState {
   /** The latency that the load balancer expects, and its score: lower is better. */
   readonly latencyMs: number;
   readonly score: number;
-  /** Attempts of the last ten seconds. */
+  /** The outcomes of the attempts in the last ten seconds. */
   readonly good: number;
   readonly bad: number;
   readonly picks: number;
   readonly breaker: 'closed' | 'open' | 'half-open';
   readonly nextProbeInMs?: number | undefined;
-  /** Share of a full load, below 1 while it warms up or weighs less than others. */
+  /**
+   * The effective weight. It is below 1 during slow start, or if the instance has less weight than others.
+   */
   readonly appetite: number;
 }
 

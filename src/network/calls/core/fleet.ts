@@ -242,7 +242,8 @@ export class Fleet {
       if (!endpoint.breaker.takesProbe(isRepeatable, nowMs)) continue;
       if (nowMs < endpoint.avoidUntilMs || this.isFull(endpoint)) continue;
       if (terms.isStream === true) {
-        // A stream may be silent for hours and cannot probe, so stream-only traffic needs a restore.
+        // A stream may be silent for hours and so cannot be a probe. With only streams, the instance is
+        // restored unprobed.
         this.#restore(endpoint, 'no call came that could be its probe', nowMs);
         return undefined;
       }

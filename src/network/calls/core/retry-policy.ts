@@ -37,8 +37,8 @@ export class RetryPolicy {
     if (call.attempts >= this.#attemptsOf(call) || nowMs >= call.deadlineMs) return false;
     if (!mayRetry(outcome, call.terms)) return false;
     const prospect = this.#prospectWithout(attempt, nowMs);
-    // At an instance known to be unhealthy even an unsent request costs budget, or an outage would multiply
-    // it.
+    // A retry at an instance known to be unhealthy costs budget even if the request was never sent. Otherwise
+    // an outage would multiply the load.
     const isFree = provablyUnsent(outcome) || attempt.isProbe;
     if (isFree && (prospect === 'good' || prospect === 'full')) return true;
     return prospect !== 'none' && this.#budget.spend(nowMs);
@@ -69,10 +69,10 @@ export class RetryPolicy {
   }
 
   /**
-   * Decides what follows a failure while `other` is in flight. The failure of an overdue attempt's last retry
-   * ends the call, which would otherwise wait out its deadline for an instance that probably hangs. A retry
-   * that was never sent says nothing about the request, so the overdue attempt may still win. So may a
-   * write, whose copy may have failed because of it.
+   * Decides what follows a failed attempt while `other` is still in flight. If `other` is overdue and its
+   * last retry fails, the call ends instead of waiting for an instance that probably hangs. `other` may still
+   * complete in two cases: the retry was never sent, or it is a write whose retry may have failed because
+   * `other` took effect.
    */
   decideBeside(
     other: Attempt<unknown>,
@@ -86,7 +86,7 @@ export class RetryPolicy {
     return provablyUnsent(outcome) ? 'wait' : 'end';
   }
 
-  /** Whether the call's terms allow it to move to another instance while an attempt is in flight. */
+  /** Whether the call's options allow it to move to another instance while an attempt is in flight. */
   mayResendWhileInFlight(call: Call<unknown>): boolean {
     return mayResendWhileInFlight(call, this.#attemptsOf(call));
   }

@@ -15,7 +15,7 @@ export class InstanceList {
    * ejected; failing that, draining ones.
    */
   #eligible: readonly Endpoint[] = [];
-  /** No instance is warm until then, because the first ones have only just appeared. */
+  /** Until this time no instance counts as warmed up, because the first ones have only just appeared. */
   #coldUntilMs = Number.NEGATIVE_INFINITY;
 
   get endpoints(): ReadonlyMap<string, Endpoint> {

@@ -18,7 +18,7 @@ export interface CallTerms {
   readonly mayLast?: boolean | undefined;
   /** Attempts of this call, where that is fewer than the service's policy allows. */
   readonly attemptsMax?: number | undefined;
-  /** Calls with the same key go to the same instance, where the balancer goes by keys. */
+  /** Calls with the same key go to the same instance, if the balancer is ring-hash. */
   readonly key?: string | undefined;
   /** A fixed timeout for each attempt. By default it is derived from the service's latency. */
   readonly attemptTimeoutMs?: number | undefined;

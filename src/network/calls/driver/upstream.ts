@@ -69,7 +69,7 @@ export class UpstreamDriver implements Upstream {
   /** Receives the ends of attempts and calls. If undefined, those events are not created. */
   readonly #observeEnds: Observe<CallsEvent> | undefined;
   readonly #unwatch: () => void;
-  /** The time of the current event, cached because reading the clock costs as much as a report. */
+  /** The time of the current event, cached because reading the clock costs as much as emitting an event. */
   #eventAtMs = 0;
   #policy: UpstreamPolicy | undefined;
 
@@ -259,7 +259,7 @@ export class UpstreamDriver implements Upstream {
     });
   }
 
-  /** Called by `AttemptTarget`, as are the six members below. */
+  /** This method and the six members below are called by `AttemptTarget`. */
   newSpanId(): string {
     return newSpanId(this.#options.host.random);
   }

@@ -14,7 +14,7 @@ export class GrpcConnections {
   readonly #connections = new Map<string, GrpcConnection[]>();
   /** Connections that were replaced or are no longer needed. Each closes after its last call. */
   readonly #leaving = new Set<GrpcConnection>();
-  // A connection serves many calls: it must not belong to the request that happened to need it first.
+  // A connection serves many calls, so it must not inherit the async context of the first.
   readonly #outside = AsyncLocalStorage.snapshot();
 
   to(instance: Instance): GrpcConnection {

@@ -29,7 +29,7 @@ export class StreamExchange extends Exchange {
   #error: HoldfastError | undefined;
   #frames: AsyncIterator<Buffer> | undefined;
   #next: Promise<IteratorResult<Buffer>> | undefined;
-  /** All frames sent so far; undefined once they are too many. */
+  /** All frames sent so far, kept for a retry. Undefined once they exceed the replay limit. */
   #sent: Buffer[] | undefined = [];
   #sentBytes = 0;
   /** Resumes the pump when the stream drains or closes. */

@@ -195,7 +195,7 @@ function parse<O extends DescMessage>(desc: O, bytes: Buffer, service: string): 
   }
 }
 
-/** Like the HTTP headers, except where gRPC has its own names. */
+/** Returns the propagated headers as for HTTP, but under gRPC's own names where it has them. */
 function travellingHeaders(
   { caller, header, preferences }: GrpcOptions,
   context: CallContext,

@@ -74,7 +74,9 @@ class FetchedAttempt extends BufferedAttempt {
   #statusText = '';
   #stream: Readable | undefined;
   #isEventStream = false;
-  /** While buffering, until streaming begins; while streaming, until the silence is too long. */
+  /**
+   * While the body is buffered, this timer starts streaming. While it is streamed, this is the idle timeout.
+   */
   #timer: Timer | undefined;
 
   constructor(exchange: FetchedExchange, target: Target) {

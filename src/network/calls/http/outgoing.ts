@@ -37,9 +37,10 @@ export function refuseUnsupportedRequest({
 }
 
 /**
- * undici's time limits in terms of a call. `headersTimeout` is how long an attempt waits for the response
- * headers. With `bodyTimeout` a response may take as long as it keeps coming; without, the call's deadline
- * covers its body too. 0, which is no limit for undici, is the longest time that a call may take.
+ * Maps undici's timeouts to those of a call. `headersTimeout` is how long an attempt waits for the response
+ * headers. With `bodyTimeout`, a response may take any time as long as data keeps arriving; without it, the
+ * call's deadline covers the body too. A value of 0, which is no limit in undici, becomes the maximum call
+ * timeout.
  */
 export function callTimeoutsOf(
   { headersTimeout, bodyTimeout }: Dispatcher.DispatchOptions,

@@ -15,7 +15,7 @@ export class Pools {
   readonly #connect = connector(limits.connectTimeoutMs);
   #closed = false;
 
-  /** Outside the caller's async context: a connection serves many callers, not only its first. */
+  /** Runs outside the caller's async context, because a connection serves many callers. */
   dispatch(
     instance: Instance,
     options: Dispatcher.DispatchOptions,

@@ -15,12 +15,13 @@ const ignoreResponse: Dispatcher.DispatchHandler = {
 };
 
 /**
- * Tells an instance, best effort, not to commit an attempt. Closing the attempt's connection cannot say that:
- * a caller that merely stops waiting closes it too, and its handler must run to the end.
+ * Tells an instance, best effort, not to commit an attempt that another has replaced. Closing the attempt's
+ * connection cannot signal that: a caller that merely stops waiting closes it too, and then the handler must
+ * finish.
  */
 export function sendReplacedNotice(pools: Pools, target: Target, clusterKey: string | undefined): void {
   const { instance, spanId } = target;
-  // Only a Holdfast service has the route, and may see the cluster key.
+  // Only a Holdfast service has this route, and no other may be sent the cluster key.
   const isHoldfast = (instance.metadata?.named ?? instance.metadata?.link) !== undefined;
   if (!isHoldfast) return;
 

@@ -113,7 +113,7 @@ class LinkAttempt implements Sending {
       const text = `The link to ${target.instance.id} at ${authorityOf(target.instance)} gave no response.`;
       target.settled({ type: 'failed', error: new HoldfastError('unavailable', text) });
     } else {
-      // It was not executed, so HTTP may carry the same attempt.
+      // The refused request was not executed, so the same attempt can be sent over HTTP.
       this.overHttp = this.#exchange.http.send(target);
     }
   }

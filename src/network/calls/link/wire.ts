@@ -21,7 +21,10 @@ export const linkKinds = {
   /** A message from the server: it is draining, so further calls must use HTTP. */
   goAway: 2,
   forward: 3,
-  /** A request from the server. The caller refuses it, which shows that it has read everything before it. */
+  /**
+   * A request from the server. The caller always refuses it, and that reply proves that it has read all
+   * earlier frames.
+   */
   barrier: 4,
 } as const;
 

@@ -20,7 +20,7 @@ export const echo: Handler = (request, response) => {
   request.pipe(response);
 };
 
-/** Real servers and the calls to them, all taken down by `clear`. */
+/** A test fixture of real servers and the clients that call them. `clear` stops them all. */
 export class Stage {
   readonly host: Host = nodeHost({ faultsAllowed: true });
   readonly #cleanups: (() => unknown)[] = [];

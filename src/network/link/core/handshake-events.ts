@@ -27,7 +27,7 @@ export interface PeerIdentity {
   readonly session: string;
   readonly hello: Uint8Array;
   readonly version: number;
-  /** It has shown that it knows the cluster key. */
+  /** Whether the peer has proved that it knows the cluster key. */
   readonly proved: boolean;
   readonly streamWindowBytes: number;
 }
@@ -51,5 +51,8 @@ export type HandshakeEffect =
    * The peer is authenticated, and both sides keep this connection if it is the newest. No effect follows.
    */
   | { readonly type: 'settled'; readonly peer: PeerIdentity; readonly number: number }
-  /** Refused by the peer if `there`; otherwise refused here, and the peer is notified. The last effect. */
+  /**
+   * The connection was refused: by the peer if `there` is true, or else by this side, which notifies the
+   * peer. This is the last effect.
+   */
   | { readonly type: 'refused'; readonly refusal: Refusal; readonly there: boolean };

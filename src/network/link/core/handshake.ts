@@ -14,7 +14,7 @@ export interface HandshakeOptions {
   readonly expected?: string | undefined;
   /** HMAC-SHA256 with each accepted key; the first is sent. Without it, no proof is sent or required. */
   readonly mac?: ((bytes: Uint8Array) => Uint8Array[]) | undefined;
-  /** The number of the last adoption seen from a peer: see contest.ts. */
+  /** Returns the number of the last connection that this peer chose as the link (see contest.ts). */
   readonly seen: (address: string, session: string) => number;
 }
 

@@ -12,8 +12,8 @@ export interface PendingRequest<Done> {
  */
 export class Requests<Done> {
   /**
-   * A slot is emptied when it is removed. V8 keeps the outgrown tables of a Map until a full collection, and
-   * they would keep every finished request alive, which cost a fifth of a caller's time.
+   * The slot is cleared when its request is removed. V8 keeps a Map's old tables until a full garbage
+   * collection, so they would keep every finished request alive, which cost a fifth of a caller's time.
    */
   readonly #pending = new Map<number, { pending: PendingRequest<Done> | undefined }>();
   readonly #max: number;

@@ -12,13 +12,13 @@ export interface AnnouncingOptions {
   readonly transport: RegistryTransport;
   readonly registry: string;
   readonly service: string;
-  /** Shared by all announcers of the instance. */
+  /** The request counter, which the instance's announcers for all registries share. */
   readonly sequence: Sequence;
   readonly leaseMs: number | undefined;
   readonly observe: Observe<RegistryEvent>;
 }
 
-/** Runs the announcer of one instance towards one registry. */
+/** Drives the `AnnouncerCore` that keeps one instance registered with one registry. */
 export class AnnouncerDriver {
   readonly #options: AnnouncingOptions;
   readonly #step: (event: AnnouncerEvent) => void;

@@ -22,7 +22,9 @@ interface ServiceWatchOptions {
   readonly observe: Observe<RegistryEvent>;
 }
 
-/** Runs the view of one service: one stream to one registry at a time, shared by all listeners. */
+/**
+ * Drives the `ViewCore` of one service: one watch stream to one registry at a time, shared by all listeners.
+ */
 export class ServiceWatch {
   readonly #options: ServiceWatchOptions;
   readonly #core: ViewCore;

@@ -14,14 +14,14 @@ export type AnnouncerEvent =
       readonly random: number;
       readonly answer: RegistrationResponse;
     }
-  /** The time of the last `wake` has been reached. */
+  /** The time requested by the last `wake` effect has been reached. */
   | { readonly type: 'woken'; readonly nowMs: number; readonly random: number };
 
 /** @internal */
 export type RegistrationResponse =
   | { readonly result: 'listed'; readonly leaseMs: number }
   | { readonly result: 'removed' }
-  /** Another incarnation has taken the place, or this one was removed. */
+  /** Another incarnation has replaced this one, or this one was removed. */
   | { readonly result: 'fenced'; readonly why: string }
   | { readonly result: 'key-refused' }
   /** The registry rejects this registration, and a quick retry will not help. */
@@ -42,6 +42,6 @@ export type AnnouncerEffect =
   | { readonly type: 'cancel'; readonly attempt: number }
   /** Schedules `woken` at this time, replacing any earlier timer. Undefined cancels it. */
   | { readonly type: 'wake'; readonly atMs: number | undefined }
-  /** The last effect. */
+  /** Deregistration has ended. This is the last effect. */
   | { readonly type: 'withdrawn'; readonly confirmed: boolean }
   | { readonly type: 'report'; readonly report: AnnouncerReport };

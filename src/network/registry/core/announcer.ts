@@ -42,7 +42,7 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
   constructor(options: {
     readonly registry: string;
     readonly service: string;
-    /** Shared by all announcers of the instance. */
+    /** The request counter, which the instance's announcers for all registries share. */
     readonly sequence: Sequence;
   }) {
     this.#registry = options.registry;

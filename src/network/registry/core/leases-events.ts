@@ -33,7 +33,7 @@ export type LeasesEvent =
       readonly service?: string | undefined;
       readonly from?: Position | undefined;
     }
-  /** Every `limits.tickMs`. */
+  /** Sent every `limits.tickMs`. */
   | { readonly type: 'tick'; readonly nowMs: number };
 
 /** @internal The outcome of a put. */
@@ -59,7 +59,7 @@ export interface RemoveDecision {
 export interface Held {
   readonly silent: number;
   readonly total: number;
-  /** The longest remaining time of the hold. */
+  /** The maximum time for which self-preservation still keeps the expired leases. */
   readonly remainingMs: number;
 }
 

@@ -12,7 +12,7 @@ import { SelfPreservation } from './self-preservation.ts';
 
 interface Lease {
   instance: Instance;
-  /** Its share of `listBytesMax`. */
+  /** The bytes that the instance counts towards `listBytesMax`. */
   bytes: number;
   leaseMs: number;
   expiresAtMs: number;
@@ -42,7 +42,7 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
   #size = 0;
   #bytes = 0;
   #revision = 0;
-  /** Undefined once settled. */
+  /** The end of the warm-up after a start, during which the list may be incomplete. Undefined afterwards. */
   #warmUntilMs: number | undefined;
   readonly #warmingMs: number;
   readonly #startedMs: number;
@@ -182,9 +182,9 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
   }
 
   /**
-   * Ordered incarnations need no fence, because the later one excludes the earlier while it is listed. The
-   * earlier must be able to return afterwards: it may be the live process, started after the clock was set
-   * back and superseded by a late request of a dead one.
+   * Incarnations with start times need no fence, because the later one excludes the earlier while it is
+   * listed. The earlier one must be able to register again afterwards: if the clock was set back, it may be
+   * the live process, superseded by a delayed request from a dead one.
    */
   #supersede(service: string, old: Instance, by: Instance): void {
     if (mayReplace(old.incarnation, by.incarnation)) this.#fences.add(service, old.id, old.incarnation);
@@ -199,7 +199,8 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
 
   #remove(event: RemoveEvent): void {
     const { service, id, incarnation } = event;
-    // Fenced whether listed or not: its last renewal may be overtaken by this removal.
+    // The incarnation is fenced even if it is not listed, because this removal may have overtaken its last
+    // renewal.
     this.#fences.add(service, id, incarnation);
     const removed = this.#services.get(service)?.get(id)?.instance.incarnation === incarnation;
     if (removed) this.#drop(service, id, 'withdrawn');

@@ -9,7 +9,7 @@ export type ProbingEvent =
       readonly type: 'enrolled';
       readonly id: string;
       readonly nowMs: number;
-      /** Whether it is listed now, or only once a probe has succeeded. */
+      /** Whether the instance is listed at once, or only after a probe has succeeded. */
       readonly listed: boolean;
     }
   /** Stops probing the instance. */
@@ -21,7 +21,7 @@ export type ProbingEvent =
       readonly nowMs: number;
       readonly outcome: ProbeOutcome;
     }
-  /** The time of the last `wake` has been reached. */
+  /** The time requested by the last `wake` effect has been reached. */
   | { readonly type: 'woken'; readonly nowMs: number };
 
 /** @internal */
@@ -29,13 +29,13 @@ export type ProbeOutcome = { readonly ok: true } | { readonly ok: false; readonl
 
 /** @internal */
 export type ProbingEffect =
-  /** Send a request, and `probed` when it has ended. */
+  /** Sends a health probe. The driver reports the result with a `probed` event. */
   | { readonly type: 'probe'; readonly id: string; readonly probe: number }
   /** Cancels a probe whose response is no longer needed. */
   | { readonly type: 'cancel'; readonly id: string; readonly probe: number }
   /** The instance is healthy: list it, or renew its lease. */
   | { readonly type: 'put'; readonly id: string }
-  /** The instance fails but is held: renew its lease, but do not list it if it is not listed. */
+  /** The instance fails, but self-preservation keeps it: renew its lease if it is listed. */
   | { readonly type: 'keep'; readonly id: string }
   /** The instance has failed too many consecutive probes: remove it from the list. */
   | { readonly type: 'unlist'; readonly id: string; readonly failures: number; readonly why: string }
@@ -49,7 +49,7 @@ export type ProbingEffect =
 export interface ProbesHeld {
   readonly failing: number;
   readonly total: number;
-  /** The longest remaining time of the hold. */
+  /** The maximum time for which self-preservation still keeps the failing instances listed. */
   readonly remainingMs: number;
 }
 

@@ -146,7 +146,8 @@ export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
       this.#effects.push({ type: 'forget', id, failingMs, why });
       return;
     }
-    // Held instances are probed at the normal rate, so that their recovery is noticed.
+    // During self-preservation, failing instances are probed without backoff, so that their recovery is
+    // noticed.
     const isHeld = this.#hold.untilMs !== undefined && probed.listed;
     if (isHeld) this.#effects.push({ type: 'keep', id });
     const doubledMs = limits.probeBackoffMinMs * 2 ** (probed.failures - 1);
@@ -177,7 +178,8 @@ export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
   #held(failing: readonly Probed[], total: number): void {
     const holdMs = limits.massExpiryHoldMs;
     this.#report({ type: 'probes-held', failing: failing.length, total, holdMs });
-    // Their leases were last renewed before they failed, and must last through the hold.
+    // The failing instances' leases were last renewed before they failed, and must last until
+    // self-preservation ends.
     for (const { id } of failing) this.#effects.push({ type: 'keep', id });
   }
 

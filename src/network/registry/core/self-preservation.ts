@@ -18,7 +18,7 @@ export interface FailureCounts {
 export class SelfPreservation {
   #held: { failing: number; total: number; untilMs: number; isRecovering: boolean } | undefined;
 
-  /** The latest end of the hold, or undefined while nothing is held. */
+  /** The latest time at which self-preservation ends, or undefined while it is inactive. */
   get untilMs(): number | undefined {
     return this.#held?.untilMs;
   }
@@ -56,7 +56,7 @@ export class SelfPreservation {
     return 'released';
   }
 
-  /** Extends the hold by a period in which no instance could renew. */
+  /** Extends self-preservation by a period in which no instance could renew. */
   extend(gapMs: number): void {
     if (this.#held !== undefined) this.#held.untilMs += gapMs;
   }

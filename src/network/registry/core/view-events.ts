@@ -25,7 +25,7 @@ export type ViewEvent =
       readonly random: number;
       readonly why: string;
     }
-  /** The time of the last `wake` has been reached. */
+  /** The time requested by the last `wake` effect has been reached. */
   | { readonly type: 'woken'; readonly nowMs: number; readonly random: number }
   | { readonly type: 'stop' };
 

@@ -184,8 +184,8 @@ export class ViewCore implements Core<ViewEvent, ViewEffect> {
   }
 
   /**
-   * Once all registries have refused, there is nothing to wait for. Silence is waited out, because its cause
-   * may be local.
+   * Once all registries have refused the connection, waiting is pointless. A timeout does not end the wait,
+   * because its cause may be local.
    */
   #refused(why: string, nowMs: number, random: number): void {
     this.#lost(why);
@@ -200,7 +200,7 @@ export class ViewCore implements Core<ViewEvent, ViewEffect> {
   }
 
   #failed(why: string, nowMs: number, random: number): void {
-    // While nothing is known, `asking` decides how long to wait for the first response.
+    // Until the first list arrives, the `askingMs` deadline decides when the registry counts as unreachable.
     if (this.#known) this.#lost(why);
     // A stream that breaks again and again right after it opened counts as failures in a row.
     if (this.#state === 'open' && nowMs - this.#openedMs >= limits.backoffMaxMs) this.#failures = 0;

@@ -29,7 +29,10 @@ import { Watchers } from './watchers.ts';
 /** @internal */
 export interface RedisStoreOptions extends StoreOptions {
   readonly address: RedisAddress;
-  /** `limits.massExpiryHoldMs` and `limits.massExpiryRecoverMs` by default. All registries agree on them. */
+  /**
+   * Defaults to `limits.massExpiryHoldMs`, and the next field to `limits.massExpiryRecoverMs`. All registries
+   * must use the same values.
+   */
   readonly massExpiryHoldMs?: number | undefined;
   readonly massExpiryRecoverMs?: number | undefined;
 }

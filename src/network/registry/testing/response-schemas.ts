@@ -25,7 +25,7 @@ export const servicesReply = z.object({
    * During self-preservation: how many of all instances fell silent together, and the longest remaining hold.
    */
   held: z.object({ silent: z.int(), total: z.int(), remainingMs: z.number() }).optional(),
-  /** The same for probed instances: how many of all fail together. */
+  /** Self-preservation for probed instances: how many of the total fail together. */
   probesHeld: z.object({ failing: z.int(), total: z.int(), remainingMs: z.number() }).optional(),
   services: z.record(serviceName, z.array(instance)),
 });

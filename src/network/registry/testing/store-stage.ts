@@ -18,10 +18,10 @@ export interface OpenOptions {
 
 /** The environment of the store acceptance suite: one store and control over its time. */
 export interface StoreStage {
-  /** Its store, empty at first. After a stall it may be another object on the same leases. */
+  /** The store, which starts empty. After `stall` it may be another object with the same leases. */
   readonly store: RegistryStore;
   readonly events: readonly StoreEvent[];
-  /** How long this stage's store holds back a mass expiry, and how long it waits for stragglers. */
+  /** How long the store delays a mass expiry, and how long it then waits for the remaining instances. */
   readonly holdMs: number;
   readonly recoverMs: number;
   pass(ms: number): Promise<void>;

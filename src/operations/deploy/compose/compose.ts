@@ -24,7 +24,10 @@ import {
   registryRedisPart,
 } from './redis.ts';
 
-/** Bash starts much faster than Node, and every container is checked every few seconds. */
+/**
+ * Returns a container's health check. It uses Bash, which starts much faster than Node, because it runs every
+ * few seconds.
+ */
 function check(path: string | undefined): object {
   const connect = 'exec 3<>/dev/tcp/$HOST/$PORT';
   if (path === undefined) return healthcheck(connect);
@@ -90,7 +93,7 @@ function appPart({ workloads, serviceIdentity }: Deployment, image: string): Com
       HOLDFAST_TLS_KEY: '/secrets/tls.key',
       HOLDFAST_TLS_CA: '/secrets/ca.crt',
     }),
-    // The project's network is a bridge inside one machine.
+    // The Compose network is a bridge inside one machine, so it is trusted.
     HOLDFAST_TRUSTED_NETWORK: 'true',
   };
   const servers = workloads.flatMap(({ spec }) =>
@@ -128,7 +131,7 @@ function secretsContainer(parts: readonly ComposeFragment[], image: string, buil
     image,
     pull_policy: 'never',
     ...unprivilegedSettings(),
-    // A new volume belongs to root, but `/data` to the image's user.
+    // Runs as root, because a new volume belongs to root, whereas `/data` belongs to the image's user.
     user: '0:0',
     cap_add: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER'],
     restart: 'no',

@@ -85,7 +85,8 @@ function objectsOf(workload: Workload, options: PodOptions): object[] {
   const isStateful = hasPeers || volumeGiB !== undefined;
   const isDoubled = !isStateful && (spec.role === 'gateway' || spec.role === 'registry');
   const replicas = isDoubled ? 2 : workload.instances.length;
-  // A single instance may rely on being the only one. Watchers stay with a registry, whatever its load.
+  // These do not autoscale by default. A single instance may rely on being the only one, and a new registry
+  // would not take over existing watchers.
   const isFixed = isStateful || replicas === 1 || spec.role === 'registry';
   const most = Math.max(
     replicas,
@@ -116,7 +117,7 @@ function objectsOf(workload: Workload, options: PodOptions): object[] {
   return [
     // Callers find the instances of a service in the registry.
     ...(spec.role === 'service' ? [] : [object('v1', 'Service', service)]),
-    // With `replicas`, every apply would undo the autoscaler's work.
+    // An autoscaled Deployment omits `replicas`, or every apply would undo the autoscaler's work.
     object('apps/v1', 'Deployment', { ...(!isScaled && { replicas }), strategy, selector, template }),
     ...budget,
     ...(isScaled

@@ -9,7 +9,7 @@ export function policiesOf({ name, workloads }: Deployment, options: KubernetesO
   const members = { matchLabels: { [projectLabel]: name } };
   const gateways = workloads.filter(isGateway);
   return [
-    // On any port: the gateway's transaction coordinator takes a free one.
+    // All ports are allowed, because the gateway's transaction coordinator listens on a free one.
     policy('members', members, { from: [{ podSelector: members }] }),
     ...gateways.map((each) =>
       policy(

@@ -18,6 +18,9 @@ export interface Ingress {
   readonly through: { readonly className: string } | { readonly namespace: string; readonly name: string };
   /** Undefined for every host. */
   readonly host: string | undefined;
-  /** Where the proxies are. Only they are let in, and the gateway takes a client's address from them. */
+  /**
+   * The location of the ingress proxies. Only they may connect, and the gateway trusts the client address
+   * that they forward.
+   */
   readonly proxies: { readonly namespace: string } | { readonly cidrs: readonly string[] };
 }

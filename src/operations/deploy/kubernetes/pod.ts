@@ -48,7 +48,8 @@ export function podTemplate(workload: Workload, options: PodOptions): object {
     metadata: { labels },
     spec: {
       automountServiceAccountToken: false,
-      // Variables such as KVS_PORT, which Kubernetes would add for each Service, may mean something else.
+      // Kubernetes would add variables such as KVS_PORT for each Service, which the application may use for
+      // something else.
       enableServiceLinks: false,
       terminationGracePeriodSeconds: defaults.stopGraceS,
       securityContext: {
@@ -93,7 +94,8 @@ function containerOf(workload: Workload, options: PodOptions): object {
     path === undefined ? { tcpSocket: { port } } : { httpGet: { path, port } };
   // A `command` service with mutual TLS refuses an HTTP probe, which has no certificate.
   const ready = probe(spec.program?.command !== undefined && options.tlsSecret ? undefined : readyPath);
-  // Readiness also fails while a database is down, which a restart would not help.
+  // Liveness does not use the readiness check, which also fails while a database is down. A restart would not
+  // help then.
   const alive = probe(spec.program?.command === undefined ? '/health' : undefined);
   return {
     name,

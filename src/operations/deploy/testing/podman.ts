@@ -122,7 +122,7 @@ function openFolder(folder: string): void {
   fs.chmodSync(folder, 0o1777);
 }
 
-/** Each returns the instructions for its image's settings. */
+/** Each function returns the Dockerfile instructions for one image's settings. */
 const contents = {
   node({ root, copy, add }: Root): string[] {
     add(process.execPath, '/bin/node');

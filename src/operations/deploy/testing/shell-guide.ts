@@ -47,7 +47,10 @@ export class Terminal {
     return (await running).stdout;
   }
 
-  /** Runs a step and checks its output. One that only looks at logs or a saga's state waits for it. */
+  /**
+   * Runs a step and checks its output. A step that only reads logs or a saga's state is repeated until it
+   * matches.
+   */
   async follow({ heading, script, expected }: Step): Promise<void> {
     const pattern = patternOf(expected ?? '');
     const isEventual = /^(holdfast logs|api \S+ GET \/transactions)/m.test(script);

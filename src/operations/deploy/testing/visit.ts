@@ -41,7 +41,9 @@ export class ExampleClient {
     return this.signIn(username);
   }
 
-  /** Signs up, chats, books, deletes an account, stores a key and buys a toy. */
+  /**
+   * Creates data in every system: signs up, chats, books, deletes an account, stores a key and buys a toy.
+   */
   async leaveTraces(): Promise<void> {
     await this.#untilServing();
     const anna = await this.join('anna');

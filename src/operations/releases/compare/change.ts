@@ -24,7 +24,7 @@ export const warning = (id: string, problem: string, remedy: string): Change => 
   remedy,
 });
 
-/** A name may be `constructor`. */
+/** Looks up an own property only, because a name may be `constructor`. */
 export const entryOf = <Value>(entries: ByName<Value> | undefined, name: string): Value | undefined =>
   entries !== undefined && Object.hasOwn(entries, name) ? entries[name] : undefined;
 

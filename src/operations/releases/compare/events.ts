@@ -70,7 +70,8 @@ export function compareEvents(
 
   return [...new Set([...oldWriters.keys(), ...oldReaders.keys()])].flatMap((event) => {
     const id = `event:${event}`;
-    // The other side may be in another project. It then has the schema that this side had.
+    // The producer or consumer may be in another project. It is then assumed to have this project's old
+    // schema.
     const [oldWriter] = oldWriters.get(event) ?? oldReaders.get(event) ?? [];
     const [newWriter] = newWriters.get(event) ?? [];
     const stored = (newReaders.get(event) ?? [newWriter]).flatMap((reader) =>

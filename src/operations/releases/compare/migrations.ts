@@ -21,7 +21,7 @@ export function compareMigrations(
     describePending(idOf(before.migrations.length + index), migration),
   );
 
-  // Applied migrations do not run again, so the old texts count.
+  // Applied migrations do not run again, so the old release's text of them decides the schema.
   const oldTables = tablesAfter(before.migrations);
   const newTables = tablesAfter([...before.migrations, ...added]);
   const tables = [...oldTables].flatMap(([name, old]) =>

@@ -1,10 +1,13 @@
-/** Judges the mismatches between two schemas by how their values travel. */
+/**
+ * Rates each mismatch between two schemas by the kind of value: a request, a response, a stored message and
+ * so on.
+ */
 import type { DeclaredSchema } from '../declarations/wire.ts';
 import { type Change, warning } from './change.ts';
 import { type Mismatch, mismatchesOf } from './schemas.ts';
 
 interface Flow {
-  /** Whose values do not fit, and for whom. */
+  /** Descriptions of the side that writes the values and the side that reads them, for messages. */
   readonly writer: string;
   readonly reader: string;
   /** A kind that is not listed does no harm. */
@@ -46,7 +49,7 @@ const flows = {
       other: 'Accept the old form too, for as long as one may be stored.',
     },
   },
-  /** The new code need not use a wider range at once. */
+  /** A wider range is only a warning, because the new code need not use it at once. */
   newMessage: {
     writer: 'a new payload',
     reader: 'an old instance',

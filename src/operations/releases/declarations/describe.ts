@@ -135,7 +135,10 @@ const inert: unknown = new Proxy(() => {}, {
   apply: () => inert,
 });
 
-/** `actions` usually only passes its context on, so an inert one is enough to list them. */
+/**
+ * A service's `actions` function usually only passes its context on, so a dummy context is enough to list the
+ * actions.
+ */
 function describeActions(definition: Definition): DeclaredService['actions'] {
   try {
     const actions = Object.entries(definition.actions?.(inert) ?? {});

@@ -9,7 +9,7 @@ import type { DeclarationMessage } from './wire.ts';
 enableTypeScript();
 
 function fail(error: unknown): void {
-  // The stack of a syntax error begins with its place.
+  // The stack of a syntax error begins with its source position.
   const text = error instanceof SyntaxError ? String(error.stack) : describeError(error);
   process.stderr.write(text, () => process.exit(1));
 }

@@ -63,7 +63,10 @@ export interface DeclaredMigration {
   readonly statements: readonly string[] | undefined;
 }
 
-/** Consumers, queues and steps are listed under their stored names, which are the former ones. */
+/**
+ * What one service declares. Consumers, queues and steps are listed under their stored names, so a renamed
+ * one has its former name.
+ */
 export interface DeclaredService {
   readonly operations: ByName<DeclaredOperation>;
   readonly publishes: ByName<DeclaredSchema>;
@@ -78,7 +81,7 @@ export interface DeclaredService {
 /** The services by name. A `command` declares nothing. */
 export type Release = ByName<DeclaredService | 'command'>;
 
-/** The one message of a service's process. */
+/** The only message that a service's process sends to its parent. */
 export interface DeclarationMessage {
   readonly type: 'declarations';
   readonly service: DeclaredService;

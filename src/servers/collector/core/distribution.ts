@@ -39,7 +39,7 @@ function middleOf({ lower, upper }: Bucket): number {
   return lower === Number.NEGATIVE_INFINITY ? upper : (lower + upper) / 2;
 }
 
-/** Adds up shares of distributions of many instances, whatever their buckets are. */
+/** Sums weighted histograms from many instances, even if their buckets differ. */
 export class DistributionSum {
   count = 0;
   sum = 0;

@@ -29,7 +29,7 @@ export function valuesInProtobuf(reader: Reader, schema: DescMessage, max: numbe
     const field = inner.schema.fields.find((each) => each.number === number);
     if (field !== undefined) checkWireType(field, wireType);
     if (field?.message !== undefined) {
-      // An event or a link becomes a second object, and then JSON.
+      // A span event or link counts extra, because it is copied into a second object and then into JSON.
       count += field.name === 'events' || field.name === 'links' ? 3 : 1;
       if (recordLists.has(field.name)) budget.addRecords(1);
       messages.push({ schema: field.message, end: reader.enter() });

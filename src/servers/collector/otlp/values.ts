@@ -41,7 +41,7 @@ export function textOf(value: JsonAttribute): string {
   return typeof value === 'string' ? value : boundedJson(value);
 }
 
-/** Stands in for a text that no record can hold: whatever contains it is refused as too large. */
+/** A placeholder for a text that is too long. Any record that contains it is refused as too large. */
 const oversized = ' '.repeat(limits.recordCharsMax + 1);
 
 /** Returns JSON, or `oversized`. Checks first, because escaping can make a text six times as long. */

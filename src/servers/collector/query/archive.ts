@@ -11,7 +11,7 @@ import type { Selection } from './query-string.ts';
 
 export type Row = Readonly<Record<string, string | number | Uint8Array | null>>;
 
-/** Read access to all slices. */
+/** Read access to all slices, which are the SQLite files that each hold one period of telemetry. */
 export class Archive {
   readonly #folder: string;
   readonly #onDamaged: (startMs: number, error: string) => void;
@@ -62,7 +62,7 @@ export class Archive {
 
 export class ReadableSlice {
   readonly startMs: number;
-  /** See record-id.ts. */
+  /** The time that this slice's record ids count from; see record-id.ts. */
   readonly epochMs: number;
   readonly #database: DatabaseSync;
   readonly #statements = new Map<string, StatementSync>();
@@ -97,7 +97,9 @@ export class ReadableSlice {
     return this.#sources.get(id) ?? { service: '', instance: '', resource: '{}' };
   }
 
-  /** Returns the source and the mark that the low bits of an id hold. */
+  /**
+   * Decodes the low bits of a record id: its source, and its mark (a log level, or whether a span failed).
+   */
   originOf(id: number): TelemetrySource & { readonly mark: number } {
     const { perPlace, marks } = idParts;
     return { ...this.source(Math.floor((id % perPlace) / marks)), mark: id % marks };

@@ -70,8 +70,9 @@ export function countLogs(archive: Archive, query: LogFilter & TimeRange): LogCo
 }
 
 /**
- * Counts from ids alone or, without search terms, from the counts made at ingestion. Step and origin are
- * packed into one number, because grouping by two takes half as long again.
+ * Counts a slice's log records: from the ids that match the search or, without search terms, from the counts
+ * made at ingestion. Step and origin are packed into one number, because grouping by two columns is 50 %
+ * slower.
  */
 function countSlice(
   slice: ReadableSlice,

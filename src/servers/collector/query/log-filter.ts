@@ -5,7 +5,7 @@ import { matches, type Term, termsOf } from './words.ts';
 
 /** Selects log records. An empty list or text matches all. */
 export interface LogFilter extends Selection {
-  /** See words.ts. */
+  /** The full-text search, in the syntax of words.ts. */
   readonly text: string;
   /** 32 hex digits. */
   readonly trace: string;

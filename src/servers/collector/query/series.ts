@@ -130,8 +130,8 @@ function valuesOf(
 }
 
 /**
- * Reads the points of the range, plus the one before, which the first step needs, and the one after. For
- * cumulative points the last of each quarter step suffices, provided that each start time keeps its own.
+ * Reads the points of the range, plus the one before, which the first step needs, and the one after.
+ * Cumulative points are thinned to the last one for each quarter step and start time.
  */
 function readingsOf(
   slice: ReadableSlice,

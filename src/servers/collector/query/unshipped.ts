@@ -49,7 +49,8 @@ function rowsAfter(
   const hasOrder = slice.all("SELECT 1 FROM sqlite_schema WHERE name = 'log_order'").length > 0;
   // A slice of an earlier release has no order of arrival, and its ids serve as one.
   const order = hasOrder ? 'log_order' : '(SELECT id AS seq, id FROM logs)';
-  // A power cut may have lost shipped records, and others may have their positions. The slice is then resent.
+  // A power cut may have lost shipped records, and new records may have taken their positions. The slice is
+  // then resent.
   const isIntact =
     last !== undefined && slice.all(`SELECT 1 FROM ${order} WHERE seq = ? AND id = ?`, ...last).length > 0;
   return slice.each(

@@ -28,7 +28,8 @@ const Saved = z.object({
 
 /**
  * Ships log records from the store, so an outage of the destination costs no memory and loses nothing that
- * the store keeps. The cursor is saved after a batch was taken. What a crash repeats has the same ids.
+ * the store keeps. The cursor is saved after the destination has accepted a batch. Records that are resent
+ * after a crash have the same ids.
  */
 export class Shipper {
   readonly kind: ShippingSettings['kind'];
@@ -66,14 +67,14 @@ export class Shipper {
     return Math.max(0, Math.round(this.#parts.host.clock.wallMs() - this.#caughtUpMs));
   }
 
-  /** The store has removed what arrived before `endMs`. */
+  /** Notes that retention has removed the records that arrived before `endMs`. */
   dropped(endMs: number): void {
     if (this.error === undefined && endMs <= this.#caughtUpMs) return;
     const error = `Logs were dropped that may not have reached ${this.#url}. Let the collector keep more.`;
     this.#parts.log.error({ error, until: new Date(endMs).toISOString() });
   }
 
-  /** What is left is shipped after the next start. */
+  /** Stops shipping. The remaining records are shipped after the next start. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#wake();
@@ -158,7 +159,7 @@ export class Shipper {
   #reject(why: string): void {
     const { host, log } = this.#parts;
     this.tally.rejected++;
-    // This line is shipped too, and could be rejected in turn.
+    // The warning is rate-limited, because it is shipped too and could be rejected in turn.
     if (host.clock.nowMs() - this.#rejectionLoggedMs < limits.rejectionLogMs) return;
     this.#rejectionLoggedMs = host.clock.nowMs();
     log.error({ error: `${this.#url} rejected a log line: ${why}`, rejected: this.tally.rejected });

@@ -10,7 +10,7 @@ import { schema, schemaAdditions, schemaVersion } from './schema.ts';
 
 type Statements = Readonly<Record<keyof typeof statements, StatementSync>>;
 
-/** The slice that is written to. */
+/** The SQLite file that currently receives telemetry. */
 export class Slice {
   readonly startMs: number;
   readonly #folder: string;

@@ -50,7 +50,7 @@ export class Writer {
    */
   write(batches: readonly Batch[], nowMs: number): Refusals[] {
     const slice = this.#slice;
-    // This is checked only once, or on a full disk every attempt would start another slice.
+    // This is checked before the retry loop, or on a full disk every attempt would start another slice.
     if (slice !== undefined && !this.#isWritable(slice.startMs, slice.bytes, nowMs)) this.close();
     for (let isSecond = false; ; ) {
       try {

@@ -32,7 +32,9 @@ export function isEmpty({ set, gone }: Delta): boolean {
   return Object.keys(set).length === 0 && Object.keys(gone).length === 0;
 }
 
-/** Whether an instance was added or removed, changed its state, or gained or lost a caller's concern. */
+/**
+ * Whether an instance was added or removed, changed its state, or began or ceased to be avoided by a caller.
+ */
 export const hasNewState = (earlier: Tables, later: Tables): boolean =>
   statesOf(earlier) !== statesOf(later);
 

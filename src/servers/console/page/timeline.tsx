@@ -63,7 +63,7 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
           type="range"
           aria-label="Selected time"
           aria-valuetext={atMs === undefined ? 'now' : clock(atMs)}
-          // Whole steps, so that the last one ends now.
+          // The range is a whole number of steps, so that the last step ends at the current time.
           min={toMs - Math.floor((toMs - fromMs) / stepMs) * stepMs}
           max={toMs}
           step={stepMs}

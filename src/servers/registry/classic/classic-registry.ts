@@ -27,13 +27,13 @@ export interface ClassicRegistryOptions {
   readonly log: Logger;
   readonly store: RegistryStore;
   readonly enrolments: Enrolments;
-  /** How often enrolments are read again; `limits.refreshMs` by default. */
+  /** How often the stored registrations are read again; `limits.refreshMs` by default. */
   readonly refreshMs?: number | undefined;
 }
 
 export type RegisterOutcome =
   | { readonly result: 'registered' }
-  /** `enrolmentsMax` are enrolled already. */
+  /** The limit of `enrolmentsMax` registrations is reached. */
   | { readonly result: 'full' }
   /** The store is full or rejects the instance. Nothing has changed. */
   | { readonly result: 'refused'; readonly why: string }
@@ -52,10 +52,11 @@ interface Enrolled {
 }
 
 /**
- * Manages the instances registered in the classic form. Each is listed in the common store, with a lease that
- * its successful probes renew. Registries that share the store and the enrolments thus need not know each
- * other: any that reaches the instance keeps it listed. A removed incarnation never returns, so each listing
- * after a removal needs a new one. If another registry has listed one meanwhile, it is adopted.
+ * Manages the instances registered in the classic form (`POST /register`), which are probed instead of
+ * renewing a lease. Each is listed in the common store, with a lease that its successful probes renew.
+ * Registries that share the store and the stored registrations (enrolments) thus need not know each other:
+ * any that reaches the instance keeps it listed. A removed incarnation never returns, so each listing after a
+ * removal needs a new one. If another registry has listed one meanwhile, it is adopted.
  */
 export class ClassicRegistry {
   readonly #host: Host;
@@ -154,7 +155,10 @@ export class ClassicRegistry {
     this.#log.error({ of: enrolment.service, instance: enrolment.id, error });
   }
 
-  /** `before` is the enrolment that it would have replaced. If there is one, both are equivalent. */
+  /**
+   * Schedules the removal of a rejected registration that may have been stored. None is needed if it would
+   * only have replaced `before`, which is equivalent.
+   */
   #rollBackLater(enrolment: Enrolment, before: Enrolment | undefined): void {
     if (before === undefined) this.#rollbacks.push(enrolment);
     if (this.#rollbacks.length > limits.rollbacksMax) this.#rollbacks.shift();

@@ -1,4 +1,4 @@
-/** An instance that was registered in the classic form: it holds no lease and is probed instead. */
+/** A stored registration from `POST /register`. Such an instance holds no lease, and is probed instead. */
 export interface Enrolment {
   readonly service: string;
   /** Derived from service, host and port, and therefore unique. */
@@ -13,8 +13,9 @@ export interface Enrolment {
 }
 
 /**
- * The port that persists enrolments across restarts. Several registries may share one implementation. No
- * method rejects or throws, and concurrent changes take effect one after another.
+ * The interface that persists registrations from `POST /register` across restarts. Several registries may
+ * share one implementation. No method rejects or throws, and concurrent changes take effect one after
+ * another.
  */
 export interface Enrolments {
   /** Lists all enrolments, in any order. */
@@ -34,7 +35,7 @@ export type StoredEnrolmentsOutcome =
 
 export type AddOutcome =
   | { readonly result: 'added' }
-  /** There are `enrolmentsMax` already, and none of this id among them. */
+  /** The limit of `enrolmentsMax` is reached, and no registration has this id. */
   | { readonly result: 'full' }
   | StorageFailure;
 

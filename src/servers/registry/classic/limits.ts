@@ -1,4 +1,7 @@
-/** Bounds of classic registration; those of the probes themselves are the registry's. */
+/**
+ * Bounds of registration through `POST /register`. Those of the health probes are in
+ * network/registry/limits.ts.
+ */
 export const limits = {
   /** The port of a registration that names none, which is the HTTP default. */
   portDefault: 80,
@@ -27,6 +30,6 @@ export const limits = {
 
   /** Large enough for 1000 enrolments with the longest names. */
   enrolmentsFileBytesMax: 1024 * 1024,
-  /** Folders above the data folder whose names are made durable along with it. */
+  /** Maximum number of the data folder's ancestors that are synced when it is created. */
   foldersAboveMax: 32,
 } as const;

@@ -41,7 +41,10 @@ return 'removed'`);
 const list = redisScript(`${absent}
 return redis.call('HVALS', KEYS[1])`);
 
-/** ARGV: fields and values of a new hash. One command, so a Redis that is full takes all or nothing. */
+/**
+ * Creates the Redis hash from the fields and values in ARGV. It is one command, so a full Redis stores all or
+ * nothing.
+ */
 const begin = redisScript(`if redis.call('EXISTS', KEYS[1]) == 1 then return 'begun' end
 redis.call('HSET', KEYS[1], '', '', unpack(ARGV))
 return 'begun'`);

@@ -8,7 +8,7 @@ export type Loaded<Value> =
 
 export interface CachedValue<Value> {
   readonly value: Value | undefined;
-  /** The version of the fill that loaded it. */
+  /** The version of the load that produced the value. */
   readonly version: number;
 }
 
@@ -16,7 +16,7 @@ export interface CachedValue<Value> {
 export interface WaitingReader {
   /** The store's version when the read began. */
   readonly since: number;
-  /** Another reader's load has failed for this reader, which waits for at most one more. */
+  /** Whether this reader has already shared a load that failed. It waits for at most one more. */
   isSecondTry: boolean;
 }
 
@@ -90,7 +90,10 @@ export class CacheStore<Value, Each extends WaitingReader> {
     return this.#existing.get(key) ?? this.#absent.get(key);
   }
 
-  /** Returns the fill that the first reader must load now, or undefined if all wait for a load in flight. */
+  /**
+   * Starts a load of the key and returns it for the first reader to perform. Returns undefined if all readers
+   * join a load in flight.
+   */
   begin(key: string, readers: readonly Each[], nowMs: number): LoadInFlight<Each> | undefined {
     const inFlight = this.#fills.get(key);
     if (inFlight === undefined) {
@@ -107,8 +110,8 @@ export class CacheStore<Value, Each extends WaitingReader> {
   }
 
   /**
-   * Ends a fill. Its readers get the result, except the returned ones, which start over together. A failure
-   * belongs to the reader that loaded, whose timeout may have been the shortest.
+   * Ends a load. Its readers get the result, except the returned ones, which start over together. An error
+   * goes only to the reader that performed the load, because its timeout may have been the shortest.
    */
   end(
     fill: LoadInFlight<Each>,

@@ -1,7 +1,7 @@
 import { type Core, unreachable } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
-/** Completes a publication. */
+/** Called when all subscribers have applied an invalidation, or their leases have expired. */
 export type Done = () => void;
 
 /** `from` and `to` each name one incarnation of a process. */

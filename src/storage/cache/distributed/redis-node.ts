@@ -50,7 +50,10 @@ export class RedisNode {
     return this.#guard.run(() => this.sendPatiently(...commands));
   }
 
-  /** As `send`, for background work: it waits until the connection is given up. */
+  /**
+   * Like `send`, for background work. It has no timeout of its own, and fails only when the connection is
+   * dropped.
+   */
   async sendPatiently(...commands: readonly string[][]): Promise<unknown> {
     const client = this.#client;
     if (!client.isReady) {

@@ -36,7 +36,7 @@ export class InvalidationFeed {
   readonly #follower = new Follower();
   readonly #step: (event: FollowerEvent) => void;
   #renewal: Timer | undefined;
-  /** Set while the cache is in use. */
+  /** The timer for the lease's expiry. It is set while the cache is in use. */
   #lapse: Timer | undefined;
   #isClosed = false;
 

@@ -41,7 +41,7 @@ export class Admission {
   #lastAsked: string | undefined;
   /** The last time at which this replica could exchange records with any peer. */
   #lastOpenMs = 0;
-  /** The peers that get a snapshot, by the sequence of the record that admits them. */
+  /** The peers that will get a snapshot, keyed by the sequence of the record that admits them. */
   readonly #admitted = new Map<number, { readonly peer: Peer; readonly epoch: number }>();
   /** A received snapshot cannot be stored. A journal that is merely busy does not count as full. */
   isDiskFull = false;
@@ -57,8 +57,8 @@ export class Admission {
   onVerdict(peer: Peer, verdict: Verdict, nowMs: number): void {
     const { ledger, exchange } = this.#options;
     const { judgement } = verdict;
-    // The peer's verdict rests on an outdated greeting: this replica does have the record that it is said to
-    // lack.
+    // The peer judged by an outdated greeting: this replica does have the record that the peer believes it
+    // lacks.
     const isOutOfDate = judgement === 'restored' && !confirmsLostRecords(ledger.state, verdict);
     if (isOutOfDate && !peer.isGreetedAgain) {
       peer.isGreetedAgain = true;

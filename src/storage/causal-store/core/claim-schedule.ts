@@ -3,17 +3,17 @@ import type { Ledger } from './ledger.ts';
 import type { Dot, StoreRecord } from './record.ts';
 import { raiseSequence, sequenceOf, type Vector } from './vector.ts';
 
-/** A claim that is due. */
+/** A claim (a record that announces what this replica has applied) that should be written now. */
 export interface DueClaim {
   readonly dependencies: readonly Dot[];
   readonly isEcho: boolean;
 }
 
 /**
- * Schedules a replica's claims of what it has applied. One follows some time after any record that is not
- * itself a claim, so that tokens shrink, logs are truncated and tombstones collected. Stability takes a
- * second round, in which every member claims the claims of the first. Those echoes are not echoed in turn, so
- * claims stop some time after the last write.
+ * Schedules this replica's claims, which are records that announce what it has applied. A claim follows some
+ * time after any other kind of record, so that tokens shrink, logs are truncated and tombstones are
+ * collected. Stability needs a second round, in which every member claims the claims of the first round. No
+ * third round follows, so claims stop some time after the last write.
  */
 export class ClaimSchedule {
   readonly #ledger: Ledger;
@@ -27,7 +27,7 @@ export class ClaimSchedule {
     this.#ledger = ledger;
   }
 
-  /** An opening record claims everything applied. */
+  /** Notes the first record of a new incarnation, which itself claims everything applied so far. */
   opened(applied: Vector, nowMs: number): void {
     this.#claimed = new Map(applied);
     this.#since = 'nothing';

@@ -3,9 +3,7 @@ import { limits } from '../limits.ts';
 import type { Dot } from './record.ts';
 import { raiseSequence, sequenceOf, type Vector } from './vector.ts';
 
-/**
- * A claim by one incarnation about one origin. Successive steps cover more, and are made in later records.
- */
+/** One claim: how many of an origin's records an incarnation had applied. Later steps cover more records. */
 interface Step {
   /** The claiming record's own sequence. */
   readonly at: number;

@@ -196,7 +196,10 @@ export class Clients {
     ledger.write(write);
   }
 
-  /** The dots of a client's token that a record must name. This replica's own earlier records are implied. */
+  /**
+   * Returns the record ids in a client's token that a new record must list as dependencies. This replica's
+   * own earlier records are implied.
+   */
   #dependencies(token: readonly Dot[]): readonly Dot[] {
     const { own } = this.#options.ledger;
     const isOwn = ({ origin }: Dot): boolean => origin === own.origin;
@@ -209,7 +212,7 @@ export class Clients {
     return compactToken(state.claims, own.origin, after);
   }
 
-  /** Replaces each dot of a resubmitted write with the dot of the record that resubmitted it. */
+  /** Replaces the id of each resubmitted write with the id of the record that resubmitted it. */
   #withStandIns(token: readonly Dot[]): readonly Dot[] {
     const { nodes, applied } = this.#options.ledger.state;
     if (!token.some((dot) => nodes.standInFor(applied, dot) !== dot)) return token;

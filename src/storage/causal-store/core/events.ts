@@ -113,7 +113,11 @@ export type Effect =
   | { readonly type: 'quarantine'; readonly quarantine: Quarantine }
   | { readonly type: 'report'; readonly report: Report };
 
-/** @internal A write that returned too late to determine whether it was deleted meanwhile. */
+/**
+ * A write whose replica was offline for so long that the key may have been deleted since. It is set aside
+ * instead of applied.
+ * @internal
+ */
 export interface Quarantined {
   readonly key: string;
   readonly value: string;

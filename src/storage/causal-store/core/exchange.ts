@@ -43,7 +43,8 @@ export class Exchange {
   readonly #options: ExchangeOptions;
   readonly #peers = new Map<string, Peer>();
   /**
-   * Local records up to this sequence are sent before they are durable, because they wait for peers' disks.
+   * Local records up to this sequence are sent before they are durable here, because their clients also wait
+   * for copies on peers' disks.
    */
   #aheadTo = 0;
   #scans = 0;
@@ -76,7 +77,7 @@ export class Exchange {
     return peer;
   }
 
-  /** Discards all state about a non-member once it has disconnected. */
+  /** Discards all state about a peer that is not a member, once it has disconnected. */
   forgetStranger(address: string): void {
     if (!this.#options.ledger.state.members.has(address)) this.#peers.delete(address);
   }
@@ -118,7 +119,7 @@ export class Exchange {
     this.#contact(this.known(address), nowMs);
   }
 
-  /** This process was paused. Its peers have not heard from it, so its links count as cut. */
+  /** Handles a pause of this process. Its peers have not heard from it, so its links count as broken. */
   onPaused(pausedMs: number, nowMs: number): void {
     if (pausedMs < limits.cutMs) return;
     for (const peer of this.#peers.values()) {
@@ -129,7 +130,7 @@ export class Exchange {
     }
   }
 
-  /** This replica continues under a new identity: every peer is greeted and judged again. */
+  /** Repeats the handshake with every peer, because this replica continues under a new identity. */
   greetAll(): void {
     this.#aheadTo = 0;
     for (const peer of this.#peers.values()) {
@@ -162,7 +163,7 @@ export class Exchange {
     }
   }
 
-  /** The peer has sent invalid data, so nothing more is accepted from this connection. */
+  /** Handles invalid data from a peer: nothing more is accepted from this connection. */
   garbage(from: string, what: string): void {
     const { emit } = this.#options;
     emit({ type: 'report', report: { type: 'peer-garbage', peer: from, what } });
@@ -221,7 +222,7 @@ export class Exchange {
     if (peer?.outgoing !== undefined) this.#sendSnapshot(peer, peer.outgoing.epoch, peer.outgoing.had);
   }
 
-  /** Sends the whole state, or the part beyond a vector. */
+  /** Sends the whole state, or only the records that a version vector lacks. */
   #sendSnapshot(peer: Peer, epoch: number, beyond: ReadonlyMap<string, number> | undefined): void {
     peer.outgoing = undefined;
     if (!this.canSendSnapshot(peer)) return;
@@ -337,7 +338,7 @@ export class Exchange {
       }
       const taken = ledger.take(encoded);
       if (taken === 'dropped') peer.hasDropped = true;
-      // The peer has missed the acknowledgement.
+      // A record that is sent again shows that the peer missed the acknowledgement.
       else if (taken === 'known') peer.acknowledged = 0;
     }
     if (!wantsAck) return;
@@ -351,7 +352,8 @@ export class Exchange {
     if (!peer.takes || peer.hasDropped) {
       peer.epoch++;
       peer.takes = true;
-      // Records that wait for dependencies are dropped, because they could block those that are pulled again.
+      // Records that wait for dependencies are dropped, because they could block the records that are pulled
+      // again.
       if (peer.hasDropped) ledger.intake.dropHeld();
       peer.hasDropped = false;
     }

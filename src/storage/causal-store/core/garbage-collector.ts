@@ -11,7 +11,7 @@ export interface CollectionOptions {
 export class GarbageCollector {
   readonly #options: CollectionOptions;
   #warnAtMs = 0;
-  /** Undefined while there is nothing to wait for. */
+  /** When to force a new round of claims. Undefined while there are no tombstones to collect. */
   #nudgeAtMs: number | undefined;
   #nudgeMs: number = limits.nudgeMs;
 
@@ -33,9 +33,9 @@ export class GarbageCollector {
   }
 
   /**
-   * Whether garbage collection needs a forced claim: tombstones remain, all members are present, and nothing
-   * has advanced for a long time. That happens when a snapshot was taken for claims only, which no replica
-   * acknowledges.
+   * Whether garbage collection needs a forced claim (a record that announces what this replica has applied):
+   * tombstones remain, all members are present, and nothing has advanced for a long time. That happens after
+   * a snapshot that held only claims, because no replica acknowledges such a snapshot.
    */
   isStuck(nowMs: number, view: () => readonly string[]): boolean {
     const { table } = this.#options.ledger.state;

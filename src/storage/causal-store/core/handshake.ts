@@ -11,7 +11,7 @@ export interface HandshakeOptions {
   readonly isUp: (address: string) => boolean;
 }
 
-/** Exchanges greetings with peers, and reports to each whether its records are accepted. */
+/** Exchanges greetings with peers, and tells each whether this replica accepts its records. */
 export class PeerHandshake {
   readonly #ledger: Ledger;
   readonly #emit: (effect: Effect) => void;
@@ -47,7 +47,9 @@ export class PeerHandshake {
     return isNew;
   }
 
-  /** Judges a peer again after a membership change: a non-member may have become a member. */
+  /**
+   * Decides again whether to accept a peer's records, because a membership change may have made it a member.
+   */
   judge(peer: Peer): void {
     if (!peer.isUp || peer.greeting === undefined) return;
     const before = peer.judgement;

@@ -6,14 +6,14 @@ import type { Dot } from './record.ts';
 import type { State } from './state.ts';
 import { raiseSequence, type Vector } from './vector.ts';
 
-/** A state without its keys, which forms the trailer of a snapshot. */
+/** The last part of a snapshot: all of the state except its keys. */
 export interface SnapshotTrailer {
   readonly applied: Vector;
   readonly stable: Vector;
   readonly horizon: number;
   readonly stampMax: number;
   readonly members: readonly Member[];
-  /** The highest of all stamps in the snapshot. */
+  /** The highest hybrid logical timestamp in the snapshot. */
   readonly highestStamp: number;
   /** Merges the members, nodes and claims into a state. */
   mergeInto(state: State): void;

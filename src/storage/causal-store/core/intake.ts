@@ -12,8 +12,8 @@ export type IntakeResult = 'accepted' | 'known' | 'held' | 'dropped';
  * Admits records into the state. A record is accepted, in journal order, once all its dependencies are, and
  * applied once it is durable. So a visible record is on this disk, and so are its dependencies.
  *
- * Invariants: `accepted` is causally closed and contains `state.applied`; what is between the two waits in
- * `#undurable`, in the order it was accepted; what is held is bounded.
+ * Invariants: `accepted` is causally closed and contains `state.applied`; accepted records that are not
+ * applied yet wait in `#undurable`, in order; the buffer of records that wait for dependencies is bounded.
  */
 export class Intake {
   readonly accepted: Map<string, number>;
@@ -83,7 +83,10 @@ export class Intake {
     return this.#undurable.shift();
   }
 
-  /** Handles a published snapshot. The vector has jumped ahead, so the log no longer leads up to it. */
+  /**
+   * Handles a snapshot that was merged into the state. The version vector has jumped past the log, which is
+   * cleared.
+   */
   leap(): void {
     assert(this.#undurable.size === 0, 'a snapshot is published behind all that was accepted');
     for (const [origin, sequence] of this.#state.applied) raiseSequence(this.accepted, origin, sequence);

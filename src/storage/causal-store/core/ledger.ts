@@ -21,7 +21,10 @@ import { sequenceOf, type Vector } from './vector.ts';
 /** An entry that has become durable and was applied. */
 export type AppliedEntry =
   | { readonly kind: 'record'; readonly record: StoreRecord; readonly applied: ApplyResult }
-  /** Has a quarantine, possibly empty, if the replica has rejoined under another identity. */
+  /**
+   * A received snapshot took effect. `quarantine` is set, possibly empty, if the replica rejoined under a new
+   * identity.
+   */
   | {
       readonly kind: 'published';
       readonly keys: number;
@@ -48,7 +51,7 @@ type Appended = { readonly encoded: EncodedRecord } | { readonly note: JournalNo
  * A replica's state and the journal that leads to it. Everything that changes the state is appended first
  * and takes effect once it is durable; the same entries, replayed at a start, give the same state.
  *
- * Invariant: `#appended` is what the journal was given and has not confirmed, in its order.
+ * Invariant: `#appended` holds the entries that the journal has not yet made durable, in order.
  */
 export class Ledger {
   readonly group: number;
@@ -119,7 +122,10 @@ export class Ledger {
     return this.#isPublishing;
   }
 
-  /** Returns a stamp later than every accepted stamp and no earlier than the clock. */
+  /**
+   * Returns a hybrid logical timestamp that is later than every accepted one, and no earlier than the wall
+   * clock.
+   */
   nextStamp(wallMs: number): number {
     return Math.max(Math.floor(wallMs * stampsPerMs), this.#stampMax + 1);
   }
@@ -182,7 +188,7 @@ export class Ledger {
     this.#note({ note: 'publish', rejoins });
   }
 
-  /** The staged snapshot, and its effect on the writes that only this replica has. */
+  /** The snapshot received so far, which has not been applied yet. */
   get staged(): StagedSnapshot {
     return this.#staged;
   }

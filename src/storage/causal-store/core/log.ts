@@ -7,7 +7,7 @@ interface Limits {
   readonly bytesMax: number;
 }
 
-/** The log positions of an origin's records: `positions[0]` is that of the record `first`. */
+/** The log positions of one origin's records. `positions[0]` belongs to the record with sequence `first`. */
 interface Stretch {
   first: number;
   readonly positions: Queue<number>;
@@ -70,8 +70,8 @@ export class Log {
   }
 
   /**
-   * The log position from which to send to a peer with vector `theirs`, if the log has all that it lacks of
-   * `mine`.
+   * Returns the log position from which to send to a peer with the version vector `theirs`. Returns undefined
+   * if the log no longer has all the records of `mine` that the peer lacks.
    */
   positionFor(mine: Vector, theirs: Vector): number | undefined {
     let position = this.end;

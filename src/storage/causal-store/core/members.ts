@@ -1,14 +1,17 @@
 import { limits } from '../limits.ts';
 import { compareVersions, type MemberChange, type OpeningRecord, type VersionId } from './record.ts';
 
-/** The write that last set a register. The higher rank wins, and within a rank the higher version. */
+/**
+ * The write that last set a membership register. The higher rank wins, and within a rank the higher version.
+ */
 export interface RegisterWrite extends VersionId {
   readonly rank: number;
 }
 
 /**
- * The precedence of membership writes. An operator's change or a join outranks what a start implies. An
- * opening record binds a node to an address, and the initial list makes the addresses in it members.
+ * The precedence of membership writes. An operator's change or a join overrides the implicit writes of a
+ * start: an incarnation's first record binds its node to an address, and the initial member list adds its
+ * addresses.
  */
 const ranks = {
   presence: { opening: 0, list: 1, word: 2 },
@@ -22,7 +25,7 @@ export interface Presence {
   readonly by: RegisterWrite;
 }
 
-/** The initial presence, which loses to any write. */
+/** The membership of an address that was never written. Any write overrides it. */
 const unheardOf: Presence = { present: false, by: { rank: 0, stamp: 0, origin: '', sequence: 0 } };
 
 export interface Binding {

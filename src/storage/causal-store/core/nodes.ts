@@ -15,14 +15,14 @@ export interface StandInRange {
 }
 
 /**
- * Says which records of an origin count as applied at any replica that has the record `by`: those up to a
- * sequence, or all if the origin was abandoned.
+ * Lets the record `by` substitute for records of another origin that may never arrive. A replica that has
+ * `by` treats them as applied: those up to a sequence, or all if the origin was abandoned.
  */
 interface StandIn extends StandInRange {
   readonly isAbandoned: boolean;
 }
 
-/** Maps incarnations to their nodes, as learnt from their opening records. */
+/** Maps incarnations to their nodes, as learnt from each incarnation's first record. */
 export class NodesByIncarnation {
   readonly #incarnations = new Map<string, Incarnation>();
   readonly #current = new Map<string, Incarnation>();
@@ -79,19 +79,20 @@ export class NodesByIncarnation {
     return this.#incarnations.get(origin)?.node;
   }
 
-  /** Whether `vector` covers the dot or its stand-in. */
+  /** Whether the version vector includes the record with this id, or the records that resubmitted it. */
   covers(vector: Vector, dot: Dot): boolean {
     return coversDot(vector, dot) || this.standInFor(vector, dot) !== dot;
   }
 
   /**
-   * Returns the dot's stand-in under `vector`: the last of the records that resubmitted it, if all of them
-   * are covered, followed transitively. Otherwise returns the dot itself.
+   * Returns the id of the record that substitutes for `dot`: the last of the records that resubmitted it, if
+   * `vector` includes them all, followed transitively. Otherwise returns `dot` itself.
    */
   standInFor(vector: Vector, dot: Dot): Dot {
     if (!this.#standIns.has(dot.origin)) return dot;
     let standIn = dot;
-    // Each record stands in for an earlier one. Forged records could form a cycle, so stop at a visited one.
+    // Each record substitutes for an earlier one. Forged records could form a cycle, so stop at a visited
+    // one.
     const passed = new Set<string>();
     for (let reached = [dot]; reached.length > 0; ) {
       reached = reached
@@ -130,7 +131,7 @@ export class NodesByIncarnation {
   }
 }
 
-/** Positive if `one` stands in for more records than `other`. Ties are broken by dot. */
+/** Positive if `one` substitutes for more records than `other`. Ties are broken by record id. */
 function compare(one: StandIn, other: StandIn): number {
   if (one.upTo !== other.upTo) return one.upTo > other.upTo ? 1 : -1;
   if (one.by.origin !== other.by.origin) return one.by.origin > other.by.origin ? 1 : -1;

@@ -18,13 +18,13 @@ export interface Identity {
   /** The id of the disk: 16 hexadecimal digits, drawn at random when it was first used. */
   readonly node: string;
   readonly start: number;
-  /** The incarnation. */
+  /** The id of the incarnation, which is new at every start. */
   readonly origin: string;
   readonly address: string;
 }
 
 export interface RejoiningIncarnation extends Identity {
-  /** The stamp of the incarnation's opening record. */
+  /** The hybrid logical timestamp of the incarnation's first record. */
   readonly stamp: number;
   /** The disk's address before it moved, if no replica is there any more. */
   readonly leaves: string | undefined;

@@ -5,7 +5,7 @@ import { raiseSequence, sequenceOf, type Vector } from './vector.ts';
 /** A transfer in progress to a peer that has pulled the records it lacks. */
 export interface OutgoingTransfer {
   readonly epoch: number;
-  /** The peer's vector at the time of its pull. It may have dropped what was sent since. */
+  /** The peer's version vector when it pulled. It may have dropped records that were sent since. */
   readonly had: Vector;
   /** The records of each origin that were sent or that the peer already had. */
   readonly sent: Map<string, number>;
@@ -17,8 +17,8 @@ export interface OutgoingTransfer {
 
 /**
  * Builds the next message of records: those that are durable here, and local writes up to `aheadTo`, which
- * also wait for other disks. They are in log order, so a peer gets dependencies first. A claim asserts
- * durability, so neither a claim nor anything after it is sent ahead.
+ * also wait for other disks. They are in log order, so a peer gets dependencies first. A claim tells peers
+ * that records are durable, so neither it nor any later record is sent before it is durable itself.
  */
 export function nextBatch(
   intake: Intake,

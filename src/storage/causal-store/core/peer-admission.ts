@@ -8,8 +8,8 @@ import { coversDot, sequenceOf } from './vector.ts';
 
 /**
  * Decides whether to accept records from a replica that has sent its greeting. It must be a member, and still
- * have every record that it ever claimed, because tombstones may have been collected on the basis of those
- * claims.
+ * have every record that it ever reported as applied, because tombstones may have been collected on the basis
+ * of those reports.
  */
 export function judge(
   { state, group }: { readonly state: State; readonly group: number },
@@ -39,9 +39,9 @@ function wasRemoved(state: State, { binding }: Member, { node, origin }: Peer['g
 }
 
 /**
- * Detects a member's disk that connects from a new address while no replica is at its old one. Its opening
- * record, which announces the move, is on its way. It need not be readmitted: if all members move at once,
- * none could do that.
+ * Detects a member's disk that connects from a new address while no replica is at its old one. The record
+ * that announces the move has yet to arrive. Such a member needs no readmission, because if all members moved
+ * at once, none could readmit the others.
  */
 function hasMoved(
   state: State,
@@ -52,7 +52,7 @@ function hasMoved(
   return from !== undefined && !isThere(from.address);
 }
 
-/** Returns one of the peer's own claims that is known here but missing from its greeting. */
+/** Returns a record that the peer once reported as applied, but that its greeting shows it no longer has. */
 export function findForgottenClaim(state: State, greeting: Greeting): Dot | undefined {
   for (const { origin, node } of state.nodes.lives) {
     if (node !== greeting.node) continue;
@@ -94,9 +94,10 @@ export function isMembershipOneSided(
 }
 
 /**
- * Whether to obey a `rejoin` verdict. It is ignored if the peer is the one to be admitted here, or if the
- * peer has merely not heard yet that this replica was admitted. The exception is `isLost`: no peer has heard
- * of it and waiting has not helped, so the admitting replica may have lost its disk.
+ * Whether to obey a peer's demand to rejoin. The demand is ignored if this replica should admit the peer
+ * instead, or if the peer has not yet heard that this replica was admitted. With `isLost` it is obeyed
+ * anyway: no peer has heard of the admission despite waiting, so the admitting replica may have lost its
+ * disk.
  */
 export function mustRejoin(
   state: State,

@@ -7,27 +7,31 @@ import type { Dot } from './record.ts';
 export class Peer {
   readonly address: string;
   isUp = false;
-  /** When the peer was last heard, or undefined if not yet in this incarnation. */
+  /** When a message from the peer last arrived, or undefined if none has in this incarnation. */
   lastHeardMs: number | undefined;
-  /** Set while nothing is heard from it. */
+  /** When the peer fell silent. Undefined while its messages arrive. */
   silentSinceMs: number | undefined;
   greeting: Omit<Greeting, 'applied'> | undefined;
-  /** The incarnation that greeted last, in this connection or an earlier one. */
+  /** The peer's incarnation in its latest greeting, on this connection or an earlier one. */
   lastOrigin: string | undefined;
   /**
-   * A record that the peer once claimed but lacked when it greeted, which shows that its disk is an old copy.
+   * A record that the peer once reported as applied but lacked in its greeting, which shows that its disk is
+   * an old copy.
    */
   forgotten: Dot | undefined;
   /**
-   * The peer judged this replica by an outdated greeting, and was sent another. This happens once per
+   * Whether the greeting was sent again because the peer decided on an outdated one. This happens once per
    * connection.
    */
   isGreetedAgain = false;
-  /** This replica's judgement of the peer, and the peer's of this replica. */
+  /**
+   * Whether this replica accepts the peer's records. The next field is the peer's decision about this
+   * replica.
+   */
   judgement: GreetingVerdict | undefined;
   verdict: Verdict | undefined;
 
-  /** Receiving side. Records count only under the current epoch, and only after a pull. */
+  /** The receiving side: records are accepted only after a pull, and only if they carry this epoch. */
   epoch = 0;
   takes = false;
   /** The time of the next pull, if the peer is reachable then. */
@@ -73,7 +77,7 @@ export class Peer {
     return this.judgement === 'rejoin' || this.judgement === 'restored';
   }
 
-  /** Whether both sides have judged each other as members that may exchange records. */
+  /** Whether both sides have accepted each other as members that may exchange records. */
   get isOpen(): boolean {
     return this.isUp && this.judgement === 'open' && this.verdict?.judgement === 'open';
   }

@@ -5,13 +5,13 @@
 export interface Dot {
   /** An incarnation: 16 hexadecimal digits, drawn at random at every start. */
   readonly origin: string;
-  /** Starts at 1. */
+  /** The position in the origin's stream, starting at 1. */
   readonly sequence: number;
 }
 
 /**
- * Orders two values of one key identically on all replicas: the higher stamp wins, then the higher dot. These
- * are the dot and stamp of the original write; a value that a rejoining replica resubmits keeps them.
+ * Orders two values of one key identically on all replicas: the higher timestamp wins, then the higher record
+ * id (dot). Both are those of the original write; a value that a rejoining replica resubmits keeps them.
  */
 export interface VersionId extends Dot {
   /** Hybrid logical time (Kulkarni et al. 2014): milliseconds of the wall clock times 1024, or later. */
@@ -19,7 +19,7 @@ export interface VersionId extends Dot {
 }
 
 interface RecordHead extends Dot {
-  /** The shard group that the dot belongs to. */
+  /** The shard group that the record belongs to. */
   readonly group: number;
   readonly stamp: number;
   /** The records that must be applied before this one, besides the earlier ones of its own stream. */
@@ -31,7 +31,7 @@ export interface Write extends RecordHead {
   readonly kind: 'write';
   readonly key: string;
   readonly value: string | undefined;
-  /** The original stamp and dot, if this record resubmits an earlier write. */
+  /** The original timestamp and record id, if this record resubmits an earlier write. */
   readonly first: VersionId | undefined;
 }
 
@@ -41,7 +41,10 @@ export interface Write extends RecordHead {
  */
 export interface Claim extends RecordHead {
   readonly kind: 'claim';
-  /** Only claims were applied since the last claim, so no replica needs to claim this one. */
+  /**
+   * Whether only other claims were applied since the last claim. No replica responds to such a claim with its
+   * own.
+   */
   readonly isEcho: boolean;
 }
 
@@ -50,16 +53,16 @@ export interface OpeningRecord extends RecordHead {
   readonly kind: 'opening';
   /** The durable identity of the disk: 16 hexadecimal digits. */
   readonly node: string;
-  /** Counts the starts of the node. */
+  /** The number of times that the node has started. */
   readonly start: number;
   /** The node's address. */
   readonly address: string;
   /** The node's previous address, if it has moved. The node gives that address up. */
   readonly leaves: string | undefined;
   /**
-   * Incarnations of this node that ended before all their records were accepted. The next `handsIn` records
-   * of this stream resubmit the writes worth keeping, and a replica that has those waits for nothing more
-   * from these incarnations.
+   * Earlier incarnations of this node that ended before the other replicas accepted all their records. The
+   * next `handsIn` records of this stream resubmit the writes worth keeping. A replica that has those no
+   * longer waits for any record of these incarnations.
    */
   readonly abandons: readonly string[];
   /**
@@ -81,8 +84,8 @@ export interface MemberChange extends RecordHead {
    */
   readonly who: string | undefined;
   /**
-   * The admitting replica already knew the address as a member, so only its binding changes. A join in flight
-   * therefore cannot undo an operator's concurrent removal.
+   * The admitting replica already knew the address as a member, so only the node at that address changes. A
+   * join in flight therefore cannot undo an operator's concurrent removal.
    */
   readonly rebinds: boolean;
 }

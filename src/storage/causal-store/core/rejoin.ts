@@ -16,17 +16,18 @@ import { coversDot, dotsOf, raiseSequence, sequenceOf } from './vector.ts';
 
 export interface RejoinResult {
   readonly state: State;
-  /** The new incarnation's first records: its opening and the resubmitted writes. */
+  /** The new incarnation's first records: the one that announces it, then the resubmitted writes. */
   readonly records: readonly StoreRecord[];
   readonly quarantined: readonly Quarantined[];
 }
 
 /**
- * Rejoins a replica that the others no longer counted on, because it was removed or its disk is new or an old
+ * Rejoins a replica that is no longer a member, because it was removed or its disk is new or an old
  * copy. The others' snapshot replaces its state: a key that the snapshot covers but lacks was deleted. A new
- * incarnation resubmits the writes that only this replica has, under their original stamps and dots, so
- * conflicts resolve as they would have. One case is undecidable: a missing key whose write is older than the
- * horizon, where the others may have forgotten a delete. That write is quarantined.
+ * incarnation resubmits the writes that only this replica has, under their original timestamps and record
+ * ids, so conflicts resolve as they would have. One case is undecidable: a missing key whose write is older
+ * than the last collected tombstone, so that the others may have forgotten a delete. That write is
+ * quarantined.
  *
  * The function is pure, so replaying the journal yields the same records.
  */

@@ -290,7 +290,8 @@ export class Replica implements Core<Event, Effect> {
     const node = members.get(address)?.binding.node;
     const current = node === undefined ? undefined : nodes.current(node);
     const peer = this.#exchange.peer(address);
-    // A peer that greeted long ago may have restarted since, as other replicas may have reported.
+    // A disconnected peer may have restarted since its last greeting, so what other replicas reported takes
+    // precedence.
     return peer?.isUp === true ? (peer.lastOrigin ?? current) : (current ?? peer?.lastOrigin);
   }
 
@@ -317,7 +318,7 @@ export class Replica implements Core<Event, Effect> {
     this.#clients.covered(nowMs, this.#wallMs, this.#refusing === undefined);
   }
 
-  /** Handles an applied membership record or claim. */
+  /** Handles a record other than a write once it is applied. */
   #onApplied(record: Exclude<StoreRecord, { kind: 'write' }>): void {
     if (record.kind === 'claim') return;
     this.#exchange.judgeAll();
@@ -350,7 +351,8 @@ export class Replica implements Core<Event, Effect> {
   #onDisk(refusing: 'full' | 'busy' | undefined, nowMs: number): void {
     this.#refusing = refusing;
     this.#exchange.isDiskFull = refusing !== undefined;
-    // A merely busy journal can take a snapshot, which is sent no faster than the disk accepts it.
+    // A journal that is only busy can still accept a peer's snapshot, which is sent no faster than the disk
+    // writes it.
     this.#admission.isDiskFull = refusing === 'full';
     if (refusing !== undefined) return;
     this.#exchange.pullSoon(nowMs);

@@ -6,7 +6,10 @@ interface Waiting {
   readonly dueMs: number;
 }
 
-/** Requests whose token is not covered yet. Each is served once it is, or fails at its deadline. */
+/**
+ * Requests that wait for the records named in their causal token. Each is served when those are applied, or
+ * fails at its deadline.
+ */
 export class WaitingRequests {
   #waiting: Waiting[] = [];
   readonly #waitMs: number;

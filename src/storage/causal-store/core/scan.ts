@@ -9,7 +9,7 @@ import { coversDot, type Vector } from './vector.ts';
 const chunkKinds = { entries: 1, end: 2, endPiece: 3 } as const;
 
 export interface ScanOptions {
-  /** Restricts the scan to the records that this vector lacks. Without it, everything is scanned. */
+  /** Restricts the scan to the records that this version vector lacks. Without it, everything is scanned. */
   readonly beyond?: Vector | undefined;
   /** Records that are accepted and not yet applied, for a snapshot that takes the place of a journal. */
   readonly tail?: () => Iterable<EncodedRecord>;
@@ -18,7 +18,10 @@ export interface ScanOptions {
 
 const nothing = new Uint8Array(0);
 
-/** Separate from the writer of long-lived records, which would retain the buffer that they share. */
+/**
+ * A buffer for short-lived data. Sharing the writer of long-lived records would keep this data in memory with
+ * them.
+ */
 const scratch = new ByteWriter(4096);
 
 /**
@@ -156,7 +159,7 @@ export interface StageBounds {
   readonly stampMax: number;
 }
 
-/** Adds a chunk to what is staged. Throws `MalformedBytes`; the stage is then unusable. */
+/** Adds a received chunk to the snapshot. Throws `MalformedBytes`, after which the snapshot is unusable. */
 export function stageChunk(staged: StagedSnapshot, chunk: Uint8Array, bounds?: StageBounds): void {
   const reader = new ByteReader(chunk);
   if (staged.header !== undefined) throw new MalformedBytes('A snapshot goes on behind its end.');

@@ -25,7 +25,7 @@ export class State {
   readonly members = new Members();
   readonly nodes = new NodesByIncarnation();
   readonly claims = new Claims();
-  /** The highest stamp of any record. */
+  /** The highest hybrid logical timestamp of any record. */
   stampMax = 0;
 
   covers(dot: Dot): boolean {

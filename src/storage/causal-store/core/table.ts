@@ -17,7 +17,9 @@ export class Table {
     (tombstone) => this.#writes.get(tombstone.key) === tombstone,
   );
   #tombstoneCount = 0;
-  /** The highest stamp of a collected tombstone. Below it, a missing key may have been deleted. */
+  /**
+   * The highest timestamp of a collected tombstone. A missing key whose write is older may have been deleted.
+   */
   horizon = 0;
   /** Called for every collected tombstone, for tests. */
   onCollected: ((tombstone: Write) => void) | undefined;
@@ -102,7 +104,8 @@ export function judgeStaleWrite(
 ): 'wins' | 'loses' | 'undecidable' {
   const version: VersionId = versionOf(mine);
   if (theirs !== undefined) return compareVersions(version, versionOf(theirs)) > 0 ? 'wins' : 'loses';
-  // A client that has seen an effect of a delete must not see the deleted value, should it still arrive.
+  // A delete is always kept: a client that has seen its effect must not see the deleted value if that arrives
+  // later.
   if (mine.value === undefined) return 'wins';
   return version.stamp > horizon ? 'wins' : 'undecidable';
 }

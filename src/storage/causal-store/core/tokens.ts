@@ -3,10 +3,10 @@ import type { Dot } from './record.ts';
 import { sequenceOf } from './vector.ts';
 
 /**
- * The token of a client that held `token` and has now seen the record at `seen`. An entry drops out only
- * when another entry's recorded dependencies dominate it: those of the record itself, or a claim of its
- * origin at or before it. Since an idle origin claims all it has applied now and then, a token keeps about
- * one entry for each replica, whatever the number of clients, keys and restarts.
+ * Returns the causal token of a client that held `token` and has now seen the record `seen`. An entry is
+ * dropped only when another entry is known to depend on it, through that record's own dependencies or an
+ * earlier claim of its origin. An idle origin periodically claims all that it has applied, so a token keeps
+ * about one entry per replica, whatever the number of clients, keys and restarts.
  */
 export function advanceToken(
   claims: Claims,
@@ -28,9 +28,9 @@ export function advanceToken(
 }
 
 /**
- * Returns an equivalent, smaller token: entries that a claim of `claimer` dominates are replaced by that
- * claim, if every member has it, so that no replica has to wait for it. This keeps a token short when its
- * client reads the writes of many ended incarnations, or returns after a long time.
+ * Returns an equivalent, smaller causal token. Entries that a claim record of `claimer` depends on are
+ * replaced by that record, if every member has it, so that no replica has to wait for it. This keeps a token
+ * short when its client reads the writes of many ended incarnations, or returns after a long time.
  */
 export function compactToken(claims: Claims, claimer: string, token: readonly Dot[]): readonly Dot[] {
   if (token.length <= 1) return token;

@@ -60,7 +60,7 @@ export class TombstoneIndex {
   }
 }
 
-/** How many of its tombstones lie at or before a sequence. */
+/** Returns how many of the row's tombstones have a sequence up to `upTo`. */
 function endOf(row: Row, upTo: number): number {
   if (!row.isSorted) {
     row.tombstones.sort((one, other) => one.sequence - other.sequence);

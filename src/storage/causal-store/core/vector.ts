@@ -1,6 +1,6 @@
 import type { Dot } from './record.ts';
 
-/** A version vector: for each origin the highest sequence up to which all is covered. */
+/** A version vector: for each origin, the sequence up to which all its records are included. */
 export type Vector = ReadonlyMap<string, number>;
 
 export function sequenceOf(vector: Vector, origin: string): number {
@@ -16,7 +16,7 @@ export function coversAll(vector: Vector, dots: Iterable<Dot>): boolean {
   return true;
 }
 
-/** Whether `one` has at least all of `two`. */
+/** Whether the version vector `one` includes every record that `two` does. */
 export function includes(one: Vector, two: Vector): boolean {
   for (const [origin, sequence] of two) if (sequenceOf(one, origin) < sequence) return false;
   return true;

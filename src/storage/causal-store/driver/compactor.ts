@@ -34,7 +34,8 @@ export class Compactor {
     const { clock, journal, ledger, failed } = this.#options;
     const dueBytes = Math.max(ledger.buffers.journalBytesMin, 2 * this.#snapshotBytes);
     if (journal.bytesSinceSnapshot < dueBytes || clock.nowMs() < this.#notBeforeMs) return;
-    // Only the journal has the received chunks of a peer's snapshot, and the quarantined writes.
+    // Compaction waits while the journal has the only copy of a peer's snapshot chunks or of quarantined
+    // writes.
     if (ledger.isStaging || ledger.quarantines.length > 0) return;
     const { intake, state, buffers } = ledger;
     const scan = new Scan(state, { tail: () => intake.waiting(), buffers });

@@ -116,7 +116,8 @@ export class Peers {
 
   send(to: string, kind: number, payload: Uint8Array): void {
     const link = this.#up.get(to);
-    // Records leave capacity for control messages. A link that exceeds even that bound is unusable.
+    // Sending records leaves queue space for control messages. A link whose queue is full even so is
+    // unusable.
     if (link !== undefined && !link.send(kind, payload)) this.cutOff(to);
     if (kind === messageKinds.ack) this.#options.traces.answered(to);
   }
@@ -180,7 +181,7 @@ export class Peers {
       hasRoom: () => listener.canStage(),
       closed: () => {
         this.#receivers.delete(receiver);
-        // After the last chunk this has no effect.
+        // This reports an incomplete transfer. After the last chunk it has no effect.
         listener.snapshotLost(incoming);
       },
     });

@@ -369,7 +369,7 @@ function checkSizes(key: string, value: string): void {
     throw new HoldfastError('invalid_argument', text);
   }
   if (key.isWellFormed() && value.isWellFormed()) return;
-  // Encoding it as UTF-8, for the disk and the peers, would change the text.
+  // A lone surrogate would be changed by encoding it as UTF-8 for the disk and the peers.
   throw new HoldfastError('invalid_argument', 'A key or a value has half a character (a lone surrogate).');
 }
 

@@ -12,12 +12,12 @@ import type {
 } from '../core/record.ts';
 import { encodeRecord } from '../wire.ts';
 
-/** The incarnation, or node, that a letter from a to f or a digit stands for. */
+/** Returns the incarnation id or node id that a single hexadecimal digit abbreviates in tests. */
 export function id(letter: string): string {
   return letter.repeat(16);
 }
 
-/** Parses text such as `a1 b2` into dots. */
+/** Parses text such as `a1 b2` into record ids. */
 export function dots(text: string): Dot[] {
   return text
     .split(' ')
@@ -39,7 +39,9 @@ type Rest<R extends StoreRecord> = Partial<Omit<R, 'kind' | 'origin' | 'sequence
   readonly after?: string;
 };
 
-/** Returns the write at a dot such as `a1`. The key defaults to `k` and the stamp to the sequence. */
+/**
+ * Returns a write with a record id such as `a1`. The key defaults to `k` and the timestamp to the sequence.
+ */
 export function write(word: string, { after = '', ...rest }: Rest<Write> = {}): Write {
   return {
     ...head(word, after),

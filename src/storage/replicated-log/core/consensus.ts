@@ -26,7 +26,7 @@ export class Consensus {
   #lead: LeaderTerm | undefined;
   #leader: Member | undefined;
   #contactMs = Number.NEGATIVE_INFINITY;
-  /** The link to the leader has broken off since it was last heard. */
+  /** Whether the link to the leader has broken since its last message. */
   #isLeaderLost = false;
   /** The log is known to match the current leader's up to this index. */
   #verified = 0;
@@ -128,7 +128,7 @@ export class Consensus {
     const isPromised = message.kind === 'vote' && message.isPreVote && message.isGranted;
     if (message.term > state.term && !isPromised) this.follow(message.term, 'another has a later term');
     if (message.term < state.term) {
-      // A partitioned leader would otherwise continue to lead.
+      // A stale leader is told the newer term. Otherwise, after a partition, it would continue to lead.
       const isLeader = message.kind === 'append' || message.kind === 'heartbeat';
       if (isLeader) outbox.promise(from, { kind: 'heard', term: state.term, round: 0 });
       return;

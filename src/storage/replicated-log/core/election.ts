@@ -37,7 +37,7 @@ export class Election {
     this.#atMs = nowMs + (electionMs + this.#turnMs(electionStepMs)) * 2 ** doublings;
   }
 
-  /** Records that there is a leader. */
+  /** Resets the count of failed elections, because there is a leader. */
   settle(): void {
     this.#candidacies = 0;
   }

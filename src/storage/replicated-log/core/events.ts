@@ -49,7 +49,7 @@ export type Event = { readonly nowMs: number } & (
   | { readonly type: 'snapshot-received'; readonly from: string; readonly received: Received }
   /** The received snapshot is on the local disk. */
   | { readonly type: 'snapshot-saved' }
-  /** The recovery marker, which records that this disk has forgotten promises, is durable. */
+  /** The recovery marker, which records that this disk has lost votes or entries, is durable. */
   | { readonly type: 'doubt-noted' }
   /** A journal's snapshot covers everything up to `index`. */
   | { readonly type: 'shortened'; readonly index: number }
@@ -73,7 +73,7 @@ export type ChangeResult =
   | { readonly kind: 'not-leader'; readonly leader: Member | undefined }
   /** Leadership was lost during the change. Check the members to learn the outcome. */
   | { readonly kind: 'unknown' }
-  /** `why` is a sentence. */
+  /** The change was refused. `why` is a sentence for the operator. */
   | { readonly kind: 'refused'; readonly why: string };
 
 export type Effect =
@@ -102,8 +102,8 @@ export type Report =
   | { readonly type: 'leader'; readonly term: number; readonly id: number }
   | { readonly type: 'stepped-down'; readonly term: number; readonly why: string }
   /**
-   * The disk may have lost promises. The replica neither votes nor responds until all others have reported
-   * what they know.
+   * The disk may have lost votes or entries. The replica neither votes nor responds until all others have
+   * reported what they know.
    */
   | { readonly type: 'doubt'; readonly why: 'damaged' | 'old-copy' | 'blank' }
   /** The peers started a new log without this replica, which has its own log and therefore stays out. */

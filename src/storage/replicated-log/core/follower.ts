@@ -23,7 +23,8 @@ export function handleAppend(
   for (const entry of entries) {
     index++;
     if (index < log.base.index || log.termAt(index) === entry.term) continue;
-    // Otherwise the peers started a new log without this replica, and the two histories must not merge.
+    // A conflict with a snapshot means that the peers started a new log without this replica. The two must
+    // not merge.
     assert(index > log.base.index, 'what a snapshot covers is the same in every log');
     if (index <= log.lastIndex) {
       assert(index > commit, 'nothing that is committed is cut off');

@@ -1,7 +1,7 @@
 /**
- * Tracks how much each peer has promised. A replica counts the votes and entries that it has made durable,
- * and includes this count, its mark, in every message. A replica that returns with a lower mark than its
- * peers remember has a new disk or an old copy, and has forgotten promises.
+ * Tracks how many votes and entries (promises) each peer has made durable. A replica includes this count, its
+ * mark, in every message. One that returns with a lower mark than its peers remember has a new disk or an old
+ * copy, and has lost promises.
  */
 export class PeerPromises {
   readonly #marks = new Map<number, number>();
@@ -33,7 +33,7 @@ export class PeerPromises {
     return new Map(this.#marks);
   }
 
-  /** Returns the marks to persist now. */
+  /** Returns the peers' counts of durable votes and entries, to be persisted now. */
   take(): ReadonlyMap<number, number> {
     this.#isChanged = false;
     return this.all();

@@ -14,8 +14,8 @@ export class Outbox {
   #state: PersistentState | undefined;
 
   /**
-   * Sets the persistent state, which supplies each message's promise count and says when a vote or entry is
-   * durable.
+   * Sets the persistent state, which supplies each message's count of durable votes and entries, and reports
+   * when one is durable.
    */
   belongTo(state: PersistentState): void {
     this.#state = state;

@@ -6,8 +6,8 @@ import type { PersistentState } from './persistent-state.ts';
 export type RecalledMessage = Extract<Message, { kind: 'recalled' }>;
 
 /**
- * `doubted`: damage, or a recovery marker of an earlier incarnation. `blank`: the disk is empty. `whole`: all
- * writes are present.
+ * `doubted`: the disk is damaged, or has the recovery marker of an earlier incarnation. `blank`: the disk is
+ * empty. `whole`: all writes are present.
  */
 export type DiskCondition = 'whole' | 'doubted' | 'blank';
 
@@ -23,11 +23,12 @@ export type Verdict =
 /**
  * Raft assumes that disks never lose data. A replica whose disk is torn, corrupt, new or restored from an old
  * copy could vote twice in a term, or help to elect a leader that lacks an entry it had acknowledged. So a
- * starting replica first queries the others. If its disk is intact, and no peer remembers a higher mark for
- * it, it proceeds. Otherwise it waits for every other voter, since those include all holders of its votes and
- * acknowledgements. It then votes only in later terms, and only for a log at least as up to date as the best
- * of theirs (`floor`), until its own log has caught up. Compare Viewstamped Replication Revisited (Liskov and
- * Cowling, 2012, 4.3) and protocol-aware recovery (Alagappan et al., FAST 2018).
+ * starting replica first queries the others. If its disk is intact, and no peer remembers more durable votes
+ * and entries of it than it has, it proceeds. Otherwise it waits for every other voter, since those include
+ * all holders of its votes and acknowledgements. It then votes only in later terms, and only for a log at
+ * least as up to date as the best of theirs (`floor`), until its own log has caught up. Compare Viewstamped
+ * Replication Revisited (Liskov and Cowling, 2012, 4.3) and protocol-aware recovery (Alagappan et al., FAST
+ * 2018).
  *
  * A new group starts the same way: every replica finds that all disks are empty.
  */
@@ -158,7 +159,8 @@ export class Recovery {
 
   #isEnough(nowMs: number): boolean {
     if (nowMs < this.#enoughAtMs) return false;
-    // With an empty disk, a majority must have responded, since only an empty majority shows a new group.
+    // With an empty disk, a majority must have responded, because only a majority of empty disks proves a new
+    // cluster.
     const { membership, id } = this.#state;
     return (
       this.#condition !== 'blank' ||

@@ -175,8 +175,8 @@ export class Replica implements Core<Event, Effect> {
   #wake(): void {
     if (this.#outbox.nowMs >= this.#marksAtMs) {
       this.#marksAtMs = Number.POSITIVE_INFINITY;
-      // On a full disk, the peers' promise counts are not persisted, because their records would only pile
-      // up.
+      // On a full disk, the peers' counts of votes and entries are not persisted, because those records would
+      // only pile up.
       if (this.state.marks.isChanged && !this.#consensus.isRefused) this.state.writeMarks();
     }
     if (this.#recovery?.isInProgress === true) this.#recover();

@@ -6,9 +6,9 @@ const name = 'forgotten';
 type Outcome = (failure: string | undefined) => void;
 
 /**
- * A file which records that this disk has lost promises, and that the replica has not yet recovered them from
- * its peers (`core/recovery.ts`). It is durable before the journal is repaired, so that no crash can hide the
- * damage.
+ * A file which records that this disk has lost votes or entries, and that the replica has not yet recovered
+ * them from its peers (`core/recovery.ts`). It is durable before the journal is repaired, so that no crash
+ * can hide the damage.
  */
 export class RecoveryMarker {
   readonly #disk: Disk;

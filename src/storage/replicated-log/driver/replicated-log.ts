@@ -275,7 +275,10 @@ export class ReplicatedLog {
     this.#peers.keep(others.map(({ address }) => address));
   }
 
-  /** Retries until the recovery marker is written. Until then the replica makes no promises. */
+  /**
+   * Retries until the recovery marker is written. Until then the replica neither votes nor acknowledges
+   * entries.
+   */
   #writeMarker(): void {
     const { note, host } = this.#parts;
     if (note === undefined) {

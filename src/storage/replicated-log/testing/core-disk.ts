@@ -37,7 +37,7 @@ export class CoreDisk {
     this.records.length = this.durable;
   }
 
-  /** The last records are unreadable, which is found at the next start. */
+  /** Corrupts the last records, which the next start detects. */
   tear(records: number): void {
     this.records.splice(this.durable - records);
     this.durable -= records;

@@ -59,7 +59,7 @@ export class Workload {
       return;
     }
     const { url, chatId } = await this.#chatOf(customer, barber);
-    // A late notice of a booking would start another chat, so only pairs who never book delete theirs.
+    // A delayed booking notice would create a new chat, so only pairs that never book delete their chats.
     const books = (customer.id + barber.id) % 3 !== 0;
     if (roll < 50 && books) return this.#book(customer, barber);
     for (let count = 1 + this.#prng.below(4); count > 0; count--) {

@@ -16,7 +16,8 @@ export function Composer({ conversation, name }: ComposerProps) {
     setText('');
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    // On a screen keyboard Enter is the only way to a new line; elsewhere it may end a composed word.
+    // Enter does not send on a touch keyboard, where it is the only way to a new line. Elsewhere it may
+    // confirm IME input.
     const isTouch = matchMedia('(pointer: coarse)').matches;
     if (event.key !== 'Enter' || event.shiftKey || event.nativeEvent.isComposing || isTouch) return;
     send(event);

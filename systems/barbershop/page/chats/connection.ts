@@ -74,7 +74,8 @@ export class Connection {
       if (this.#isClosed) return;
       const code = codeOf(error);
       if (code === 'not_found' || code === 'permission_denied') this.#options.ended();
-      // Retry even if the token was replaced meanwhile. The connection is closed only when there is none.
+      // Reconnects even if the token was replaced meanwhile. The connection is closed for good only when
+      // there is no token.
       else this.drop();
       return;
     }

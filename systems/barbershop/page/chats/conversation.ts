@@ -114,7 +114,7 @@ export class Conversation {
     if (this.#lastSeq > 0) this.#connection?.send({ type: 'read', seq: this.#lastSeq });
   }
 
-  /** Notes that messages up to `seq` exist. A connection that does not deliver them is dead. */
+  /** Notes that messages up to `seq` exist. If the connection does not deliver them, it counts as dead. */
   expects(seq: number): void {
     const known = this.#lastSeq;
     if (seq <= known || this.#timers.delivery !== undefined) return;

@@ -9,7 +9,7 @@ export interface UnsentMessage {
   readonly id: string;
   readonly chatId: number;
   readonly text: string;
-  /** Why it was refused. */
+  /** Why the server rejected the message. */
   readonly problem?: string | undefined;
 }
 

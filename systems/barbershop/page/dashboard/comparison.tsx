@@ -14,7 +14,10 @@ interface ComparisonProps {
   readonly toggle: (id: number) => void;
 }
 
-/** All barbers side by side. A column's title sorts by it, and again the other way. */
+/**
+ * Compares all barbers in a table. A click on a column's title sorts by it, and another click reverses the
+ * order.
+ */
 export function Comparison({ barbers, charted, toggle }: ComparisonProps) {
   const [by, setBy] = useState<Column>('revenue');
   const [isDescending, setDescending] = useState(true);

@@ -33,7 +33,7 @@ export async function signOut(): Promise<void> {
 
 /** Changes the password, which ends all sessions, and signs in again. */
 export async function changePassword(from: string, to: string): Promise<void> {
-  // Another tab may hear first that the session has ended, and drop it.
+  // The username is read first, because another tab may notice that the session has ended and clear it.
   const username = session.value?.username;
   await authen.changePassword({ password: from, new_password: to });
   if (username !== undefined) await signIn(username, to);

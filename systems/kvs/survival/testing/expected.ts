@@ -32,7 +32,7 @@ export class TrackingClient {
     }
   }
 
-  /** Checks that every replica eventually covers the client's token and has the expected values. */
+  /** Checks that every replica eventually accepts the client's causal token and has the expected values. */
   async check(at: readonly Instance[] = this.#cluster.replicas): Promise<void> {
     for (const replica of at) {
       const covers = async () => (await get(replica, 'none', this.#metadata)).status === 404;

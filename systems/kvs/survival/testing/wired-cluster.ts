@@ -46,7 +46,7 @@ export class WiredCluster {
     return this.replicas.filter((each) => each !== replica);
   }
 
-  /** Resolves when every replica covers this metadata. */
+  /** Resolves when every replica has applied the writes that this causal metadata refers to. */
   async everywhere(key: string, metadata: unknown): Promise<void> {
     for (const replica of this.replicas) {
       const covers = async () => (await replica.get(key, metadata)).status === 200;

@@ -10,9 +10,8 @@ const pageKeys = 1_000;
 const readEvery = 25;
 
 /**
- * Many connections that do nothing but write keys of their own, each once, as fast as responses arrive, and
- * remember which writes were acknowledged. They cost little beside the replicas, so that these are what is
- * loaded.
+ * Many connections that write unique keys as fast as responses arrive, and remember which writes were
+ * acknowledged. They use little CPU, so that the replicas are the bottleneck.
  */
 export class Writers {
   readonly #replicas: readonly Instance[];

@@ -1,4 +1,7 @@
-/** Identifies one purchase permanently, across callers and retries. Numbers can be settled, texts cannot. */
+/**
+ * Identifies one purchase permanently, across callers and retries. Numeric ids are forgotten once their
+ * issuer reports them as finished; text ids cannot be reported that way.
+ */
 export type RequestId = number | string;
 
 export interface Product {

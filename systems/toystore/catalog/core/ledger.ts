@@ -7,7 +7,7 @@ export interface Order {
   readonly name: string;
   /** A whole number, 1 or more. */
   readonly quantity: number;
-  /** The issuer of request numbers never retries one below this. */
+  /** The caller never retries a request whose numeric id is below this. */
   readonly settledBelow: number;
 }
 

@@ -10,7 +10,7 @@ export interface Purchase {
 export const toys = { Tux: 120, Uno: 60, Clue: 30, Lego: 6 } as const;
 
 /**
- * The combined knowledge of all customers. Nothing is released or restocked here, so stock only decreases,
+ * Combines the observations of all customers. Nothing is released or restocked here, so stock only decreases,
  * and no read may return more than any client had already observed.
  */
 export class PurchaseChecker {

@@ -84,7 +84,10 @@ export class SimulatedCatalog {
     );
   }
 
-  /** Crashes and restarts the process. This is deferred, since half of the current event would still run. */
+  /**
+   * Crashes and restarts the process. This is deferred, because the rest of the current event would still
+   * run.
+   */
   #end(): void {
     const machine = this.#simulation.host(catalogName);
     this.#simulation.after(0, () => machine.crash('process'));

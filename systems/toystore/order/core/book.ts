@@ -95,9 +95,9 @@ export class Book implements StateMachine {
   }
 
   /**
-   * A log that restarts on wiped disks, or continues from a copy, must not reuse request ids: the catalog
-   * would treat them as known or settled. So an id is based on the time of the intent, its offset, or on its
-   * log position where that time stalls or goes back.
+   * A log that restarts on wiped disks, or continues from a copy, must not reuse request ids, because the
+   * catalog would treat them as already handled. So an id is based on the intent's timestamp (`offset`), or
+   * on its log position if the clock stalls or goes back.
    */
   #addIntent(intent: Extract<Command, { key: Key }>, index: number): RequestState {
     const number = this.#keys.find(intent.key);

@@ -12,7 +12,10 @@ export type Key = string;
 export type Refusal = 'unknown-product' | 'not-enough-stock';
 
 export type Command =
-  /** An intent to buy. See `Book` for `offset`. Of legacy intents, only a log's first sets the offset. */
+  /**
+   * An intent to buy. See `Book` for `offset`. In the legacy format, only the first intent of a log sets the
+   * offset.
+   */
   | {
       readonly kind: 'intent' | 'early-intent';
       readonly key: Key;
@@ -20,7 +23,7 @@ export type Command =
       readonly quantity: number;
       readonly offset: number;
     }
-  /** Outcomes: the first one of a request counts. */
+  /** The outcomes of a request. Only the first one in the log counts. */
   | { readonly kind: 'accepted'; readonly request: number }
   | { readonly kind: 'refused'; readonly request: number; readonly why: Refusal }
   | { readonly kind: 'abandoned'; readonly request: number }

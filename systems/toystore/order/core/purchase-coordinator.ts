@@ -157,7 +157,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
       const isLost = outcome.kind === 'lost';
       this.#end(purchase, isLost ? { kind: 'elsewhere' } : { kind: 'failed', why: outcome.why });
     } else {
-      // The catalog remembers its verdict, so a retry leads here again.
+      // The catalog remembers its decision, so a retry gets the same result.
       purchase.stage = purchase.stage === 'closing' ? 'releasing' : 'wanted';
       if (purchase.stage === 'releasing') this.#queue.add(purchase);
     }

@@ -6,7 +6,7 @@ import { MemoryLog } from './log-cluster.ts';
 import { ReplicaWatch } from './replica-watch.ts';
 import type { Schedule } from './schedule.ts';
 
-/** One incarnation of an order replica in a schedule. */
+/** One incarnation of an order replica in a simulated run. */
 export class Node {
   readonly id: number;
   readonly book = new Book();

@@ -4,7 +4,7 @@ import { digestOf } from '../digest.ts';
 import type { Buyer } from './buyer.ts';
 import { initialStock, type Schedule } from './schedule.ts';
 
-/** Returns the violations found at the end of a schedule. */
+/** Returns the violations found at the end of a simulated run. */
 export function problemsOf(schedule: Schedule): string[] {
   const book = must(schedule.nodes[0], 'a replica').book;
   return [

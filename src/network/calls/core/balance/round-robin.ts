@@ -12,7 +12,7 @@ export class RoundRobin implements Balancer {
   #turn = 0;
   readonly #start: number;
 
-  /** `start`, in [0, 1): many callers must not all begin with the same instance. */
+  /** `start` is a random offset in [0, 1), so that callers do not all begin with the same instance. */
   constructor(start: number) {
     this.#start = start;
   }

@@ -1,7 +1,7 @@
 import { HoldfastError } from '../../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
 
-/** @internal Where a Redis is, and what the registry calls its keys there. */
+/** @internal The address of a Redis server, and the prefix of the registry's keys there. */
 export interface RedisAddress {
   /** The URL as given. It may contain a password: never log it. */
   readonly url: string;

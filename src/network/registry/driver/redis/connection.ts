@@ -55,7 +55,7 @@ export class RedisConnection {
     return this.#failure === undefined;
   }
 
-  /** Called once, when it ends by itself. */
+  /** Calls `listener` once if the connection is lost, as opposed to closed by its owner. */
   onLost(listener: (failure: RedisFailure) => void): void {
     this.#onLost = listener;
     if (this.#failure !== undefined) listener(this.#failure);

@@ -110,7 +110,7 @@ export class RedisLeases {
     const instances: Registered[] = [];
     for (let at = 0; at < records.length; at += 2) {
       const [field = '', record = ''] = records.slice(at, at + 2);
-      // The incarnation, the bytes and the instance, a line each.
+      // The record has three lines: the incarnation, the size in bytes, and the instance as JSON.
       const json = record.slice(record.indexOf('\n', record.indexOf('\n') + 1) + 1);
       instances.push({ service: field.slice(0, field.indexOf('/')), instance: JSON.parse(json) });
     }

@@ -79,7 +79,7 @@ redis.call('HSET', state, 'last', now, 'clock', clock, 'size', size, 'bytes', by
 ${shared(historyMax)}`;
 }
 
-/** Lease operations that the scripts share. Every script builds its reply with `word`. */
+/** Lua functions that all scripts share. Every script builds its reply with the Lua function `word`. */
 function shared(historyMax: number): string {
   return `
 local function whole_number(number)

@@ -1,7 +1,10 @@
 import { limits } from '../../limits.ts';
 import { prologue, type ScriptSettings } from './prologue.lua.ts';
 
-/** The rule of LeasesCore for instances that return late. An earlier release stores no `started`. */
+/**
+ * Extends the warm-up while instances register again late, as LeasesCore does. State written by an earlier
+ * release has no `started`.
+ */
 const prolongWarming = (warmingMs: number): string => `
 local function prolong_warming(sequence)
   if not warm or sequence <= 1 then return end

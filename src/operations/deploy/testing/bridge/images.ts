@@ -51,7 +51,10 @@ function engineImage(program: string, volume: string): Image {
   };
 }
 
-/** What the repository's Dockerfile makes. In place of its warm-up, containers share a compile cache. */
+/**
+ * Imitates the image of the repository's Dockerfile. Containers share a compile cache instead of its warm-up
+ * step.
+ */
 function projectImage(project: string): Image {
   const dockerfile = fs.readFileSync(join(project, 'Dockerfile'), 'utf8').replaceAll('\\\n', '');
   const words = (pattern: RegExp) =>

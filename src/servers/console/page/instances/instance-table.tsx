@@ -45,7 +45,8 @@ interface RowProps {
 const Row = memo(function Row({ row, isLive, atMs }: RowProps) {
   const { instance, port, traffic, inFlight, inFlightMax, latencyMs, doubts, problem, restarts, since } =
     row;
-  // The instance's own state already shows that it is not ready, as after an operator's ejection.
+  // A caller's warning is omitted if the instance's own state already shows that it is not ready, as after an
+  // operator's ejection.
   const concerns = doubts.filter(({ use }) => row.state === 'ready' || use !== 'not-ready');
   const isLeader = row.protocol['log.leading'] === 1;
   const health = healthOf(row, atMs);
@@ -88,7 +89,8 @@ const Row = memo(function Row({ row, isLive, atMs }: RowProps) {
 });
 
 /**
- * Returns one line per distinct concern of callers: `gateway ejected it: 5 failures in a row; probe in 4 s`.
+ * Returns one line per distinct warning from callers:
+ * `gateway ejected it: 5 failures in a row; probe in 4 s`.
  */
 function concernTexts(doubts: readonly CallerWarning[], atMs: number): string[] {
   const alike = Map.groupBy(doubts, (doubt) => describeConcern(doubt, atMs));

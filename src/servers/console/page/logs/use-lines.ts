@@ -26,7 +26,7 @@ const contentOf = ({ timeMs, instance, body }: FoundLog): string => `${timeMs} $
 
 /** Returns the lines that match a filter, latest first, and adds new ones while following. */
 export function useLines(filter: string, range: string, isFollowed: boolean): LoadedLogLines {
-  /** Counts opened tails. The lines from before each one have to be queried. */
+  /** Counts how often the live tail was opened. Each time, the earlier lines have to be queried again. */
   const [tails, setTails] = useState(0);
   const { data, trouble, isLoading } = useResponse<Pick<LogPage, 'records'>>(
     `/api/telemetry/logs?${range}&limit=${limits.logLines}`,

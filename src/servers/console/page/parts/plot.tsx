@@ -36,7 +36,7 @@ export function Plot({ look, timesMs, values, fromMs, toMs, height, children }: 
   useEffect(() => {
     const made = create();
     setPlot(made);
-    // A canvas does not follow the style sheet by itself.
+    // A canvas must be redrawn explicitly when the colour scheme changes.
     const ended = new AbortController();
     const redraw = (): void => made.redraw(false);
     darkScheme.addEventListener('change', redraw, { signal: ended.signal });

@@ -1,5 +1,8 @@
 import type { TelemetrySource } from '../../../collector/records.ts';
 
-/** Our instances are named after their service; OpenTelemetry's SDKs give theirs a UUID. */
+/**
+ * Holdfast's instances are named after their service, whereas OpenTelemetry's SDKs name an instance with a
+ * UUID.
+ */
 export const senderOf = ({ service, instance }: Pick<TelemetrySource, 'service' | 'instance'>): string =>
   instance.startsWith(service) ? instance : `${service} ${instance}`;

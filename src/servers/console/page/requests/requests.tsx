@@ -40,7 +40,7 @@ function Latest() {
   const showsAll = !!given.get('platform');
   if (service) filter.set('service', service);
   else if (!showsAll) filter.set('service', services.join());
-  // Long polls between services take seconds, which is not slow.
+  // Background calls are excluded, because long polls between services take seconds without being slow.
   if (!showsAll) filter.set('served', 'true');
   if (failed) filter.set('failed', 'true');
   if (error) filter.set('error', 'true');

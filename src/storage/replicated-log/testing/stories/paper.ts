@@ -59,7 +59,10 @@ export function figure7(): string {
   return story.text;
 }
 
-/** S1 leads again, in term 4, and sends others what it had in term 2. */
+/**
+ * Runs figure 8 of the Raft paper until S1 leads again, in term 4, and has sent its entry of term 2 to the
+ * others.
+ */
 function untilCounted(): CoreNetwork {
   const journals = {
     S1: journal(3, '1 2x'),
