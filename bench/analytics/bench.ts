@@ -8,7 +8,7 @@ import {
   messagesPerChat,
   seedChats,
 } from '../../systems/barbershop/analytics/testing/seed.ts';
-import { Guest } from '../../systems/barbershop/demo/guest.ts';
+import { DemoClient } from '../../systems/barbershop/demo/guest.ts';
 import { Barbershop } from '../../systems/barbershop/testing/barbershop.ts';
 import { report, target } from '../measure/report.ts';
 
@@ -22,14 +22,14 @@ export async function benchAnalytics(): Promise<void> {
   try {
     await shop.halt('analytics');
     const signUp = (username: string, user_type: 'customer' | 'employee') =>
-      Guest.signUp(`http://${shop.gateway}`, {
+      DemoClient.signUp(`http://${shop.gateway}`, {
         username,
         password: 'secret',
         first_name: 'A',
         last_name: 'B',
         user_type,
       });
-    const barbers: Guest[] = [];
+    const barbers: DemoClient[] = [];
     while (barbers.length < barberCount) barbers.push(await signUp(`barber-${barbers.length}`, 'employee'));
     const { file } = shop.databaseOf('chat') as { file: string };
     for (const [index, size] of sizes.entries()) {
@@ -45,7 +45,7 @@ export async function benchAnalytics(): Promise<void> {
       // Seeding blocks the event loop, so fetch has yet to see that the gateway closed idle connections.
       await setTimeout(100);
       const customer = await signUp(`customer-${index}`, 'customer');
-      const chat = await customer.talkTo(barbers[0] as Guest);
+      const chat = await customer.talkTo(barbers[0] as DemoClient);
       const write = (round: number) =>
         customer.say(chat, ...Array.from({ length: newMessages }, (_, n) => `${round} ${n}`));
       results.push(await measure(shop, size, write));

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { NumbersProject } from './testing/backup-project.ts';
-import { configText, TestFolder, twoServices, waitMs } from './testing/harness.ts';
+import { configText, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
 
 const projects = [];
 function project(name) {
@@ -79,7 +79,7 @@ it('starts again only what it stopped, after an error and after kill -9', async 
 }, 60_000);
 
 it('stops a gateway that has a transaction log, and restores that log', async () => {
-  const folder = new TestFolder(configText(twoServices));
+  const folder = new TestFolder(configText(twoServicesConfig));
   projects.push(folder);
   const log = store(folder, 'data/gateway/gateway-coordinator.sqlite', 'old');
   store(folder, 'data/echo-b/note', 'old');

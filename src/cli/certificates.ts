@@ -7,16 +7,19 @@ import { issueCertificate, type KeyPair } from '../foundation/tls/issue/index.ts
 import { replaceFile } from './replace-file.ts';
 
 export const dayMs = 86_400_000;
-export const caDays = 3_650;
-export const memberHosts = [clusterServerName, 'localhost', '127.0.0.1', '::1'];
+export const caLifetimeDays = 3_650;
+export const clusterCertificateHosts = [clusterServerName, 'localhost', '127.0.0.1', '::1'];
 
 /** Never replaces a CA: every certificate that it signed would stop being trusted. */
-export function openAuthority(home: string): KeyPair {
+export function openCertificateAuthority(home: string): KeyPair {
   const certFile = join(home, 'ca.crt');
   const keyFile = join(home, 'ca.key');
   if (!existsSync(certFile) && !existsSync(keyFile)) {
     const commonName = `Holdfast CA ${randomBytes(4).toString('hex')}`;
-    const { cert, key } = issueCertificate({ commonName, notAfter: new Date(Date.now() + caDays * dayMs) });
+    const { cert, key } = issueCertificate({
+      commonName,
+      notAfter: new Date(Date.now() + caLifetimeDays * dayMs),
+    });
     mkdirSync(home, { recursive: true, mode: 0o700 });
     writeFileSync(keyFile, key, { mode: 0o600, flag: 'wx', flush: true });
     writeFileSync(certFile, cert, { flag: 'wx', flush: true });
@@ -36,11 +39,16 @@ export function openAuthority(home: string): KeyPair {
  * Puts a service's own certificate into a folder, unless it is there. Its key stays on the CA's machine, so
  * it lasts as long as the CA, and needs no renewal.
  */
-export function provideIdentity(folder: string, name: string, issuer: KeyPair, keyMode: number): void {
+export function ensureServiceCertificate(
+  folder: string,
+  name: string,
+  issuer: KeyPair,
+  keyMode: number,
+): void {
   const file = (each: string): string => join(folder, each);
   const isComplete = ['tls.key', 'tls.crt', 'ca.crt'].every((each) => existsSync(file(each)));
   if (isComplete && readFileSync(file('ca.crt'), 'utf8') === issuer.cert) return;
-  const hosts = [...memberHosts, identityHost(name)];
+  const hosts = [...clusterCertificateHosts, identityHost(name)];
   const notAfter = new X509Certificate(issuer.cert).validToDate;
   const { cert, key } = issueCertificate({ commonName: name, hosts, notAfter, issuer });
   mkdirSync(folder, { recursive: true });

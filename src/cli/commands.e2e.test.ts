@@ -1,13 +1,13 @@
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { configText, TestFolder, twoServices, untilExited, waitMs } from './testing/harness.ts';
+import { configText, TestFolder, twoServicesConfig, untilExited, waitMs } from './testing/harness.ts';
 import { processInfoOf } from './up/driver/processes.ts';
 
 /** These tests share one running topology. Each must leave all processes ready. */
 let folder: TestFolder;
 beforeAll(async () => {
-  folder = new TestFolder(configText(twoServices));
+  folder = new TestFolder(configText(twoServicesConfig));
   await folder.up();
 }, waitMs);
 afterAll(() => folder.close());

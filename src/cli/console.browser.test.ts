@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
 import { EventStream } from './testing/event-stream.ts';
 import { startMs, systemConfigText, TestFolder } from './testing/harness.ts';
-import { findRunning } from './up/driver/control-client.ts';
+import { findRunningSupervisor } from './up/driver/control-client.ts';
 
 /** Tests the console in a real browser, against a real toy store under load. */
 
@@ -167,7 +167,7 @@ it(
 );
 
 it('shows the running drill, and fits a long counterexample within the page width', async () => {
-  const found = await findRunning(folder.data);
+  const found = await findRunningSupervisor(folder.data);
   if (found.kind !== 'running') throw new Error(`up is ${found.kind}`);
   const { drills } = found.client;
   await go('Drills');

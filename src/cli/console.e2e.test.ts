@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { type IncomingHttpHeaders, request } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EventStream } from './testing/event-stream.ts';
-import { configText, startMs, TestFolder, twoServices, waitMs } from './testing/harness.ts';
+import { configText, startMs, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
 
 /** Black-box tests of the console's HTTP API. console.browser.test.ts tests its page. */
 
@@ -37,7 +37,7 @@ function ask(path: string, headers: Record<string, string> = {}, body?: unknown)
 const asPage = (): Record<string, string> => ({ cookie, origin: address.origin });
 
 beforeAll(async () => {
-  folder = new TestFolder(configText(twoServices).replace('console: false', 'console: { port: 0 }'));
+  folder = new TestFolder(configText(twoServicesConfig).replace('console: false', 'console: { port: 0 }'));
   const up = await folder.up();
   address = new URL(/See it all: (\S+)/.exec(up.out)?.[1] ?? '');
   const entered = await ask(address.pathname + address.search);

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import { configText, fixture, startMs, TestFolder, waitMs } from './testing/harness.ts';
+import { configText, fixtureServiceUrl, startMs, TestFolder, waitMs } from './testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
@@ -44,7 +44,7 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
     await up.sees(/echo-a-1 exited with code 1/);
     await folder.run('stop', 'echo-a');
     await up.sees(/2 of 3 are ready after /);
-    folder.write('needed.ts', `await import('${fixture}');`);
+    folder.write('needed.ts', `await import('${fixtureServiceUrl}');`);
     await folder.run('start', 'echo-a');
     await up.sees(/All 3 are ready after .* Try:\n/);
     expect(up.out.match(/service +instance/g)).toHaveLength(1);
@@ -60,7 +60,10 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
     onTestFinished(() => void gate.close());
     await once(gate.listen(0, '127.0.0.1'), 'listening');
     const { port } = gate.address() as AddressInfo;
-    folder.write('slow.ts', `await fetch('http://127.0.0.1:${port}'); await import('${fixture}');`);
+    folder.write(
+      'slow.ts',
+      `await fetch('http://127.0.0.1:${port}'); await import('${fixtureServiceUrl}');`,
+    );
     const up = folder.start(['up']);
     // On a busy machine others may be slow too.
     await up.sees(

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { DrillEvent } from '../operations/control/index.ts';
-import { configText, TestFolder, twoServices, waitMs } from './testing/harness.ts';
+import { configText, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
 
 const testMs = 2 * waitMs;
 let folder: TestFolder;
@@ -11,7 +11,7 @@ const states = async () => [...new Set((await folder.rows()).map(({ state }) => 
 
 describe('holdfast drill on a running topology', { timeout: testMs }, () => {
   beforeAll(async () => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
     await folder.up();
   }, waitMs);
   afterAll(() => folder.close());
@@ -158,7 +158,7 @@ describe('holdfast drill on a running topology', { timeout: testMs }, () => {
 
 describe('holdfast drill', { timeout: testMs }, () => {
   beforeAll(() => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
   });
   afterAll(() => folder.close());
 
@@ -187,7 +187,7 @@ describe('holdfast drill', { timeout: testMs }, () => {
     ['production: true', /^This is a production topology: nothing is broken here on purpose\.\n$/],
     ['faults: false', /^Faults are off here: /],
   ])('refuses to inject faults with %s', async (setting, expected) => {
-    const other = new TestFolder(configText(twoServices, setting));
+    const other = new TestFolder(configText(twoServicesConfig, setting));
     try {
       await other.up();
       expect(await other.run('drill', 'kill')).toMatchObject({

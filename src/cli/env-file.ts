@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { adoptKeyFile } from '../foundation/cluster-key/index.ts';
 import { parseEnvFile } from '../foundation/std/index.ts';
-import { failure } from './invocation.ts';
+import { commandError } from './invocation.ts';
 import { displayPath } from './workspace.ts';
 
 /** Adds the variables of the `.env` beside the config to the environment. Those already set are kept. */
@@ -16,7 +16,7 @@ export function loadEnvFile(configFile: string | undefined, folder: string): voi
     for (const [name, value] of Object.entries(parseEnvFile(readFileSync(file), warn)))
       process.env[name] ??= value;
   } catch (error) {
-    throw failure(`${displayPath(file, folder)}: ${(error as Error).message}`);
+    throw commandError(`${displayPath(file, folder)}: ${(error as Error).message}`);
   }
   followKeyFile(process.env, dirname(configFile));
 }
@@ -28,6 +28,6 @@ export function followKeyFile(environment: NodeJS.ProcessEnv, folder: string): v
   try {
     environment.CLUSTER_KEY = adoptKeyFile(environment.CLUSTER_KEY_FILE);
   } catch (error) {
-    throw failure(`CLUSTER_KEY_FILE ${(error as Error).message}`);
+    throw commandError(`CLUSTER_KEY_FILE ${(error as Error).message}`);
   }
 }

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { createFetchClient as createClient } from '../application/api/browser/index.ts';
-import { checkConformance, seed } from './testing/conformance.ts';
+import { checkConformance, conformanceSeed } from './testing/conformance.ts';
 import { systemConfigText, TestFolder } from './testing/harness.ts';
 
 const system = (file: string) => import(new URL(`../../systems/${file}`, import.meta.url).href);
@@ -22,7 +22,8 @@ it('the toy store sends only responses that its OpenAPI document describes', asy
   const [found, all] = [expect.arrayContaining([200, 404]), [200, 400, 404]];
   const purchases = { buy: all, buyToy: all, buyNamed: all, buyByPath: all };
   // The default seed reaches a success and every failure that a request alone can cause.
-  if (seed === 1) expect(statuses).toEqual({ products: [200], product: found, ...purchases, order: all });
+  if (conformanceSeed === 1)
+    expect(statuses).toEqual({ products: [200], product: found, ...purchases, order: all });
 }, 180_000);
 
 it('the barbershop sends only responses that its OpenAPI document describes', async () => {
@@ -58,5 +59,6 @@ it('the barbershop sends only responses that its OpenAPI document describes', as
   for (const name of ['booking', 'chat', 'analytics']) await check(name);
   await check('authen', (operation) => !endsSession(operation));
   await check('authen', endsSession);
-  if (seed === 1) expect([...seen].sort()).toEqual([200, 201, 202, 204, 400, 401, 403, 404, 409]);
+  if (conformanceSeed === 1)
+    expect([...seen].sort()).toEqual([200, 201, 202, 204, 400, 401, 403, 404, 409]);
 }, 300_000);

@@ -1,5 +1,5 @@
 import { HoldfastError } from '../foundation/std/index.ts';
-import type { Output } from './terminal/output.ts';
+import type { TerminalOutput } from './terminal/output.ts';
 import type { Workspace, WorkspaceOptions } from './workspace.ts';
 
 /** One invocation of a command: its arguments, the workspace that they select, and its output streams. */
@@ -59,8 +59,8 @@ export interface Invocation extends Workspace {
   };
   readonly folder: string;
   readonly environment: NodeJS.ProcessEnv;
-  readonly out: Output;
-  readonly err: Output;
+  readonly out: TerminalOutput;
+  readonly err: TerminalOutput;
 }
 
 /**
@@ -77,7 +77,7 @@ export class UsageError extends HoldfastError {
 }
 
 /** Returns the error for a command that cannot be carried out. */
-export const failure = (message: string): HoldfastError =>
+export const commandError = (message: string): HoldfastError =>
   new HoldfastError('failed_precondition', message);
 
 export const exitCodes = {

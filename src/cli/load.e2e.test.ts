@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { configText, TestFolder, twoServices, waitMs } from './testing/harness.ts';
+import { configText, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
 
 let folder: TestFolder;
 
 describe('holdfast load on a running topology', { timeout: waitMs }, () => {
   beforeAll(async () => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
     await folder.up();
   }, waitMs);
   afterAll(() => folder.close());
@@ -41,7 +41,7 @@ describe('holdfast load on a running topology', { timeout: waitMs }, () => {
 
 describe('holdfast load', { timeout: waitMs }, () => {
   beforeAll(() => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
   });
   afterAll(() => folder.close());
 

@@ -4,18 +4,18 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { reservedSystems } from '../operations/topology/index.ts';
-import { builtins } from './builtins/index.ts';
-import { configText, TestFolder, twoServices, waitMs } from './testing/harness.ts';
+import { builtinCommands } from './builtins/index.ts';
+import { configText, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
 
 describe('holdfast --help', { timeout: waitMs }, () => {
   it('lists the commands, system commands, options and examples within 100 columns', async () => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
     const { code, out, err } = await folder.run('--help');
     expect([code, err]).toEqual([0, '']);
-    for (const { summary } of builtins) expect(out).toContain(`  ${summary}\n`);
+    for (const { summary } of builtinCommands) expect(out).toContain(`  ${summary}\n`);
     expect(out).toMatch(/\n {2}pair +fixtures\n/);
     expect(out).toMatch(/\n {2}--config <file> /);
     expect(out).toMatch(/\n {2}npx holdfast kill echo-a-1 +kills one instance/);
@@ -41,7 +41,7 @@ describe('holdfast --help', { timeout: waitMs }, () => {
   });
 
   it('describes a single command, and the commands of a system', async () => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
     expect((await folder.run('logs', '--help')).out).toMatch(
       /--follow[\s\S]*Examples:\n {2}npx holdfast logs -f/,
     );
@@ -72,7 +72,7 @@ describe('command-line usage errors', { timeout: waitMs }, () => {
     [['up', '--config'], "Option '--config <file>' argument missing. See: npx holdfast up --help\n"],
     [['pair', 'shwo'], "Unknown command 'shwo'. Did you mean show? See: npx holdfast pair --help\n"],
   ])('exits with code 2 and a hint for %j', async (args, expected) => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
     const { code, out, err } = await folder.run(...args);
     expect([code, out, err]).toEqual([2, '', expected]);
   });
@@ -80,7 +80,7 @@ describe('command-line usage errors', { timeout: waitMs }, () => {
 
 describe('without a running topology', { timeout: waitMs }, () => {
   it.each(['ps', 'stop x', 'kill x', 'logs'])('%s exits with code 1 and a hint', async (command) => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
     const { code, out, err } = await folder.run(...command.split(' '));
     expect([code, out]).toEqual([1, '']);
     expect(err).toMatch(
@@ -101,7 +101,7 @@ describe('without a running topology', { timeout: waitMs }, () => {
   });
 
   it('finds the config in a folder above', async () => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
     mkdirSync(join(folder.path, 'deep'));
     const text = execFileSync(
       process.execPath,
@@ -126,7 +126,7 @@ describe('bin.mjs', () => {
 
   it('reserves the names of built-in commands that systems cannot override', () => {
     folder = new TestFolder();
-    const fixed = builtins.filter(({ yieldsToSystem }) => !yieldsToSystem).map(({ name }) => name);
+    const fixed = builtinCommands.filter(({ yieldsToSystem }) => !yieldsToSystem).map(({ name }) => name);
     expect([...fixed, 'load', 'help'].toSorted()).toEqual(reservedSystems.toSorted());
   });
 });

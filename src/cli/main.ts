@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { CommanderError } from 'commander';
 import { didYouMean, HoldfastError } from '../foundation/std/index.ts';
-import { builtins } from './builtins/index.ts';
-import { exitCodes, failure, UsageError } from './invocation.ts';
+import { builtinCommands } from './builtins/index.ts';
+import { commandError, exitCodes, UsageError } from './invocation.ts';
 import { limits } from './limits.ts';
 import { buildProgram, builtinPrefix, isSystem, loadCommand } from './program.ts';
 import { fillSecrets } from './secrets.ts';
@@ -28,7 +28,9 @@ process.exit();
 async function run(): Promise<void> {
   fillSecrets(process.env);
   const folder = process.cwd();
-  const builtin = builtins.find(({ name }) => [name, builtinPrefix + name].includes(word.text ?? ''));
+  const builtin = builtinCommands.find(({ name }) =>
+    [name, builtinPrefix + name].includes(word.text ?? ''),
+  );
   const known = builtin !== undefined && !builtin.yieldsToSystem;
   let systems: LoadedSystems = {};
   if (
@@ -63,15 +65,17 @@ function report(error: unknown): number {
 
 /** Throws if no system can be load-tested. */
 function requireLoad({ topology, trouble }: LoadedSystems, folder: string): void {
-  if (trouble !== undefined) throw failure(`The config cannot be read:\n${trouble}`);
+  if (trouble !== undefined) throw commandError(`The config cannot be read:\n${trouble}`);
   if (topology === undefined)
-    throw failure(noConfigText(findWorkspace(word.options, folder), word.options));
+    throw commandError(noConfigText(findWorkspace(word.options, folder), word.options));
   if (topology.systems.every(({ load }) => load === undefined))
-    throw failure('No system in the config has a load (docs/reference/config.md).');
+    throw commandError('No system in the config has a load (docs/reference/config.md).');
 }
 
 function unknownCommand(name: string, { topology, trouble }: LoadedSystems): UsageError {
-  const names = [...builtins, { name: loadCommand }, ...(topology?.systems ?? [])].map((each) => each.name);
+  const names = [...builtinCommands, { name: loadCommand }, ...(topology?.systems ?? [])].map(
+    (each) => each.name,
+  );
   const guess = didYouMean(name, names);
   const text = `There is no command ${name}.${guess} See: npx holdfast --help`;
   if (trouble === undefined || guess !== '') return new UsageError(text);

@@ -1,10 +1,10 @@
 import { Command, Help, Option } from 'commander';
 import type { Topology } from '../operations/topology/index.ts';
-import { type Builtin, builtins } from './builtins/index.ts';
+import { type BuiltinCommand, builtinCommands } from './builtins/index.ts';
 import { loadEnvFile } from './env-file.ts';
 import { exitCodes, type Invocation } from './invocation.ts';
 import type { LoadedSystems } from './systems.ts';
-import type { Output } from './terminal/output.ts';
+import type { TerminalOutput } from './terminal/output.ts';
 import { findWorkspace } from './workspace.ts';
 
 /** The options of this command come from the systems, so parsing it needs the config. */
@@ -31,7 +31,7 @@ export function buildProgram(surroundings: Surroundings, systems: LoadedSystems,
     .addHelpText('after', () => helpTail(surroundings.out, systems));
   configure(program, surroundings);
   addPlaces(program);
-  for (const builtin of builtins) {
+  for (const builtin of builtinCommands) {
     // If a system has the name of a newer command, it keeps it, and the command becomes `holdfast:<name>`.
     const name = isSystem(builtin.name, systems) ? `${builtinPrefix}${builtin.name}` : builtin.name;
     addBuiltin(program, { ...builtin, name }, surroundings);
@@ -60,7 +60,7 @@ function invocationOf(command: Command, surroundings: Surroundings): Invocation 
   return { ...surroundings, ...findWorkspace(options, surroundings.folder), args: command.args, options };
 }
 
-function addBuiltin(program: Command, builtin: Builtin, surroundings: Surroundings): void {
+function addBuiltin(program: Command, builtin: BuiltinCommand, surroundings: Surroundings): void {
   const { name, args, summary, group, options, examples, load } = builtin;
   const command = addCommand(program, args === undefined ? name : `${name} ${args}`, summary)
     .helpGroup(group)
@@ -184,12 +184,12 @@ function errorText(text: string, command: string): string {
   return `${[sentence, guess, `See: npx holdfast ${command}--help`].filter(Boolean).join(' ')}\n`;
 }
 
-function exampleLines(title: string, examples: Builtin['examples']): string[] {
+function exampleLines(title: string, examples: BuiltinCommand['examples']): string[] {
   const width = Math.max(...examples.map(([command]) => command.length));
   return [title, ...examples.map(([command, meaning]) => `  ${command.padEnd(width)}  ${meaning}`)];
 }
 
-function helpTail(out: Output, systems: LoadedSystems): string {
+function helpTail(out: TerminalOutput, systems: LoadedSystems): string {
   const first = systems.topology?.systems[0]?.services[0] ?? 'echo-a';
   const lines = exampleLines(out.bold('A first tour, in two terminals:'), [
     ['npx holdfast up', 'starts everything and shows what runs where, and a call to try'],

@@ -4,22 +4,22 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { fetchNode, isSupported, pinned } from './runtime.mjs';
+import { fetchNode, isSupportedNodeVersion, pinnedNode } from './runtime.mjs';
 
 it('pins the same Node as package-lock.json', () => {
   const { packages } = JSON.parse(fs.readFileSync(new URL('../../package-lock.json', import.meta.url)));
   const locked = Object.entries(packages)
     .filter(([, { bin }]) => bin?.node !== undefined)
     .map(([name, { os, cpu, version, integrity }]) => {
-      expect(version).toBe(pinned.version);
+      expect(version).toBe(pinnedNode.version);
       return [`${os}-${cpu}`, [path.basename(name), integrity]];
     });
-  expect(pinned.packages).toEqual(Object.fromEntries(locked));
+  expect(pinnedNode.packages).toEqual(Object.fromEntries(locked));
 });
 
 it('supports Node 22.19 and 24 or newer', () => {
   const versions = ['20.20.2', '22.18.0', '22.19.0', '23.11.0', '24.0.0', '26.10.0'];
-  expect(versions.filter(isSupported)).toEqual(['22.19.0', '24.0.0', '26.10.0']);
+  expect(versions.filter(isSupportedNodeVersion)).toEqual(['22.19.0', '24.0.0', '26.10.0']);
 });
 
 it('unpacks a runtime only if it has the pinned integrity', { timeout: 60_000 }, () => {

@@ -6,7 +6,7 @@ import os from 'node:os';
 import path from 'node:path';
 
 /** The pinned Node release. It must match package-lock.json, which a test checks. */
-export const pinned = {
+export const pinnedNode = {
   version: '26.10.0',
   packages: {
     'darwin-arm64': [
@@ -37,7 +37,7 @@ const executable = isWindows ? 'bin/node.exe' : 'bin/node';
 const advice = 'Install Node 22.19 or newer from nodejs.org';
 
 /** Whether a Node version runs TypeScript, `node:sqlite` and Holdfast's dependencies. */
-export function isSupported(version) {
+export function isSupportedNodeVersion(version) {
   const [major, minor] = version.split('.').map(Number);
   return major >= 24 || (major === 22 && minor >= 19);
 }
@@ -45,19 +45,21 @@ export function isSupported(version) {
 /** Resolves to the path of a supported Node. Rejects with a message for the user. */
 export async function chooseNode(packageFolder) {
   const own = process.versions.node;
-  if (Number.parseInt(own, 10) >= Number.parseInt(pinned.version, 10)) return process.execPath;
+  if (Number.parseInt(own, 10) >= Number.parseInt(pinnedNode.version, 10)) return process.execPath;
   const platform = `${process.platform}-${process.arch}`;
-  const [name, integrity] = pinned.packages[platform] ?? [];
+  const [name, integrity] = pinnedNode.packages[platform] ?? [];
   // A checkout has the pinned Node as a dev dependency.
   const installed = path.join(packageFolder, 'node_modules', name ?? '', executable);
   if (fs.existsSync(installed)) return installed;
-  if (isSupported(own) && process.env.HOLDFAST_NODE !== 'pinned') return process.execPath;
+  if (isSupportedNodeVersion(own) && process.env.HOLDFAST_NODE !== 'pinned') return process.execPath;
   if (name === undefined) throw new Error(`Node ${own} is too old for Holdfast on ${platform}. ${advice}.`);
   const cache = path.join(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'holdfast');
-  const folder = path.join(cache, `${name}-${pinned.version}`);
+  const folder = path.join(cache, `${name}-${pinnedNode.version}`);
   if (!fs.existsSync(path.join(folder, executable))) {
-    say(`Fetching Node ${pinned.version} through npm, once, to run Holdfast in place of Node ${own} ...`);
-    fetchNode(`${name}@${pinned.version}`, integrity, folder);
+    say(
+      `Fetching Node ${pinnedNode.version} through npm, once, to run Holdfast in place of Node ${own} ...`,
+    );
+    fetchNode(`${name}@${pinnedNode.version}`, integrity, folder);
     say(`Its integrity is verified. It is in ${folder}, and only holdfast uses it.`);
   }
   return path.join(folder, executable);

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describeError } from '../foundation/std/index.ts';
 import { followKeyFile } from './env-file.ts';
-import { failure } from './invocation.ts';
+import { commandError } from './invocation.ts';
 
 /**
  * Replaces `{secret:name}` in variables with the file of that name in the folder `HOLDFAST_SECRETS`. If
@@ -22,7 +22,7 @@ export function fillSecrets(environment: NodeJS.ProcessEnv): void {
         if (secret === '') throw new Error('the file is empty');
         return secret;
       } catch (error) {
-        throw failure(`${variable} needs the secret ${name} in ${folder}: ${describeError(error)}`);
+        throw commandError(`${variable} needs the secret ${name} in ${folder}: ${describeError(error)}`);
       }
     });
   }

@@ -1,6 +1,6 @@
 import { engineUrl, readLayout } from '../operations/engines/index.ts';
 import { fillPlaceholders, type ProcessSpec } from '../operations/topology/index.ts';
-import { findRunning } from './up/driver/control-client.ts';
+import { findRunningSupervisor } from './up/driver/control-client.ts';
 import { loopback } from './up/options.ts';
 
 /** Returns one process of each service, with the environment that the running `up` gives it. */
@@ -8,7 +8,7 @@ export async function serviceSpecs(
   processes: readonly ProcessSpec[],
   dataFolder: string,
 ): Promise<Map<string, ProcessSpec>> {
-  const up = await findRunning(dataFolder);
+  const up = await findRunningSupervisor(dataFolder);
   const hasEngines = up.kind === 'running' && up.list.processes.some(({ role }) => role === 'engine');
   const urlOf = hasEngines ? engineUrl.bind(undefined, readLayout(dataFolder)) : undefined;
   const specs = fillPlaceholders(processes, { host: loopback, dataFolder }, urlOf);

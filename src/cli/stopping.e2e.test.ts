@@ -6,8 +6,15 @@ import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { freePort } from '../foundation/ports/index.ts';
-import { type Cli, configText, TestFolder, twoServices, untilExited, waitMs } from './testing/harness.ts';
-import { runs } from './up/driver/processes.ts';
+import {
+  type Cli,
+  configText,
+  TestFolder,
+  twoServicesConfig,
+  untilExited,
+  waitMs,
+} from './testing/harness.ts';
+import { isProcessRunning } from './up/driver/processes.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
@@ -20,7 +27,7 @@ describe('stopping', { timeout: waitMs }, () => {
   it.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
     '%s drains the gateway first, the registry late and the collector last',
     async (signal) => {
-      const config = configText(twoServices);
+      const config = configText(twoServicesConfig);
       folder = new TestFolder(config.replace('collector: false', 'collector: { port: 0, main }'));
       const up = await folder.up();
       const pids = await folder.pids();
@@ -43,7 +50,7 @@ describe('stopping', { timeout: waitMs }, () => {
   );
 
   it('down stops all processes from another terminal', async () => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
     const up = await folder.up();
     const pids = await folder.pids();
     const { code, out } = await folder.run('down');
@@ -102,14 +109,14 @@ describe('a killed up', { timeout: waitMs }, () => {
   });
 
   it('spares unrelated processes, and its guard process exits too', async () => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
     const up = await folder.up();
     const pids = await folder.pids();
     const guards = guardsOf(up.pid);
     expect(guards).toHaveLength(1);
     up.child.kill('SIGKILL');
     await untilExited([...pids, ...guards], 2000);
-    expect(runs(process.pid)).toBe(true);
+    expect(isProcessRunning(process.pid)).toBe(true);
   });
 
   it('a new up takes over the ports while the old children are still exiting', async () => {

@@ -3,7 +3,7 @@ import { readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Agent, request } from 'undici';
 import { expect, it, onTestFinished } from 'vitest';
-import { configText, startMs, systemConfigText, TestFolder, twoServices } from './testing/harness.ts';
+import { configText, startMs, systemConfigText, TestFolder, twoServicesConfig } from './testing/harness.ts';
 
 function folderWith(config?: string) {
   const folder = new TestFolder(config);
@@ -30,7 +30,7 @@ it('certs issues a certificate, renews it with the same CA and hosts, and never 
 
 it('a production topology refuses to expose the cluster key unless the network is trusted', async () => {
   // No machine has this documentation address (RFC 5737), so no port is opened.
-  const { folder } = folderWith(configText(twoServices, "production: true, host: '192.0.2.1',"));
+  const { folder } = folderWith(configText(twoServicesConfig, "production: true, host: '192.0.2.1',"));
   expect(await folder.run('up')).toMatchObject({ code: 1, err: expect.stringContaining('trustedNetwork') });
   const trusted = folder.start(['up'], { HOLDFAST_TRUSTED_NETWORK: 'true' });
   await trusted.sees(/On 192\.0\.2\.1: /);

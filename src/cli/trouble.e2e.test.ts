@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { configText, TestFolder, twoServices, waitMs } from './testing/harness.ts';
+import { configText, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
@@ -31,7 +31,7 @@ describe('a data folder that cannot be written', { timeout: waitMs }, () => {
     ['below a file', (path: string) => join(path, 'holdfast.config.ts', 'data'), 'ENOTDIR'],
     ['in /proc', () => '/proc/holdfast', 'ENOENT'],
   ])('up fails with a one-line error for a data folder %s', async (_, place, code) => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
     const data = place(folder.path);
     const { code: exitCode, out, err } = await folder.run('up', '--data', data);
     expect([exitCode, out]).toEqual([1, '']);
@@ -55,7 +55,7 @@ it('reports only the taken port among those of a service', { timeout: waitMs }, 
 });
 
 describe('config errors', { timeout: waitMs }, () => {
-  const numbered = configText(twoServices).split('\n');
+  const numbered = configText(twoServicesConfig).split('\n');
   const lineOf = (text: string): number => numbered.findIndex((line) => line.includes(text)) + 1;
   const services = lineOf('services:');
 
@@ -70,12 +70,12 @@ describe('config errors', { timeout: waitMs }, () => {
     ],
     [
       'an unknown key',
-      configText(twoServices, 'prodution: true,'),
+      configText(twoServicesConfig, 'prodution: true,'),
       /^holdfast\.config\.ts:19:3 prodution: is not known here\. Did you mean production\?\n$/,
     ],
     [
       'faults in production',
-      configText(twoServices, 'production: true, faults: true,'),
+      configText(twoServicesConfig, 'production: true, faults: true,'),
       /^holdfast\.config\.ts:19:29 faults: cannot be true together with production: .*refuses faults\n$/,
     ],
     [
@@ -163,7 +163,7 @@ describe('config errors', { timeout: waitMs }, () => {
   });
 
   it('refuses faults from the environment in production', async () => {
-    folder = new TestFolder(configText(twoServices, 'production: true,'));
+    folder = new TestFolder(configText(twoServicesConfig, 'production: true,'));
     const up = folder.start(['up'], { HOLDFAST_FAULTS: 'on' });
     expect((await up.exit).code).toBe(1);
     expect(up.err).toBe('A production topology refuses faults: unset HOLDFAST_FAULTS.\n');
@@ -183,7 +183,7 @@ describe('config errors', { timeout: waitMs }, () => {
   });
 
   it('suggests the closest match for an unknown system', async () => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
     const { code, err } = await folder.run('up', 'pai');
     expect([code, err]).toEqual([2, 'There is no system pai. Did you mean pair?\n']);
   });

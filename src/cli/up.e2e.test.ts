@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { configText, startMs, TestFolder, twoServices, waitMs } from './testing/harness.ts';
+import { configText, startMs, TestFolder, twoServicesConfig, waitMs } from './testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
@@ -13,7 +13,7 @@ const answerOf = async (
 
 describe('holdfast up', { timeout: waitMs }, () => {
   it('starts the registry first, then all others, and prints a table and suggestions', async () => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
     const up = await folder.up(['--verbose']);
     expect(up.out).toContain('registry | INFO listening');
     expect(up.out).toMatch(/holdfast \| Starting registry, echo-a-1, echo-a-2, echo-b-1, gateway\.\n/);
@@ -94,7 +94,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
       print('Look at ' + addressOf('echo-b'));
       addressOf('echo-c');
     }`;
-    folder = new TestFolder(configText(twoServices).replace('  load,', `  load, demo: ${demo},`));
+    folder = new TestFolder(configText(twoServicesConfig).replace('  load,', `  load, demo: ${demo},`));
     const up = await folder.up();
     await up.sees(/The demo data of pair is incomplete, .*: There is no echo-c here\./);
     expect(up.out).toContain(`Look at http://127.0.0.1:${(await folder.row('echo-b-1')).port}\n`);
@@ -130,7 +130,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
 
   it('runs only the systems named on the command line', async () => {
     const other = "systems: [pair, defineSystem({ name: 'other', services: { c: { main, port: 0 } } })],";
-    folder = new TestFolder(configText(twoServices, other).replace('  systems: [pair],\n', ''));
+    folder = new TestFolder(configText(twoServicesConfig, other).replace('  systems: [pair],\n', ''));
     await folder.up(['other']);
     expect((await folder.rows()).map(({ instance }) => instance)).toEqual(['registry', 'c-1', 'gateway']);
   });
@@ -159,7 +159,7 @@ describe('holdfast up', { timeout: waitMs }, () => {
 
 describe('a second holdfast up', { timeout: waitMs }, () => {
   it('shows the running processes and exits without affecting them', async () => {
-    folder = new TestFolder(configText(twoServices));
+    folder = new TestFolder(configText(twoServicesConfig));
     const first = await folder.up();
     const pids = await folder.pids();
     const { code, out, err } = await folder.run('up');

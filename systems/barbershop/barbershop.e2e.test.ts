@@ -4,15 +4,15 @@ import { RecordingChatClient } from './load/chatter.ts';
 import { RetryingSender } from './load/persistent.ts';
 import { authenAtGateway } from './testing/authen-acceptance.ts';
 import { changesAtGateway } from './testing/changes-acceptance.ts';
-import { chatAtGateway, newChat, refusal } from './testing/chat-acceptance.ts';
-import { Crowd } from './testing/crowd.ts';
+import { chatAtGateway, newChat, refusedSocketFrames } from './testing/chat-acceptance.ts';
+import { ConcurrentChatUsers } from './testing/crowd.ts';
 import { refusalsAtGateway } from './testing/refusal-acceptance.ts';
-import { badCredentials, expectRows } from './testing/rows.ts';
+import { badCredentials, expectResponses } from './testing/rows.ts';
 import { serversAcceptance } from './testing/servers-acceptance.ts';
-import { names, openStage, signIn, signUpAndSignIn, type User } from './testing/stage.ts';
+import { openFixture, signIn, signUpAndSignIn, testUserNames, type User } from './testing/stage.ts';
 
 describe('the barbershop behind its gateway', () => {
-  const stage = openStage({ isLab: false });
+  const stage = openFixture({ isLab: false });
 
   authenAtGateway(stage);
   chatAtGateway(stage);
@@ -31,7 +31,10 @@ describe('the barbershop behind its gateway', () => {
         ),
       );
       for (const { status, body } of answers) expect([what, status, body]).toEqual(refused);
-      expect([what, await refusal(url, headers)]).toEqual([what, 'error: Invalid auth. credentials.']);
+      expect([what, await refusedSocketFrames(url, headers)]).toEqual([
+        what,
+        'error: Invalid auth. credentials.',
+      ]);
     }
   });
 
@@ -47,10 +50,12 @@ describe('the barbershop behind its gateway', () => {
       code: 0,
       text: 'gina is an admin now, and has to sign in again.',
     });
-    await expectRows(stage(), '/authen', before.headers, [['GET', '/users/list/all', ...badCredentials]]);
+    await expectResponses(stage(), '/authen', before.headers, [
+      ['GET', '/users/list/all', ...badCredentials],
+    ]);
     const { id, headers } = await signIn(stage(), 'gina');
-    const gina = { id, user_type: 'admin', username: 'gina', ...names, rating: '0.0' };
-    await expectRows(stage(), '/authen', headers, [
+    const gina = { id, user_type: 'admin', username: 'gina', ...testUserNames, rating: '0.0' };
+    await expectResponses(stage(), '/authen', headers, [
       ['GET', '/users/list/all', 200, expect.arrayContaining([gina])],
     ]);
     // Internal routes are not reachable through the gateway.
@@ -90,7 +95,12 @@ describe('the barbershop behind its gateway', () => {
 
   it('loses and duplicates no message of 200 clients when one, then all, instances are killed', async () => {
     const { shop } = stage();
-    const crowd = await Crowd.gather(shop, { pairs: 2, chatsEach: 10, connectionsEach: 5, restMs: 500 });
+    const crowd = await ConcurrentChatUsers.gather(shop, {
+      pairs: 2,
+      chatsEach: 10,
+      connectionsEach: 5,
+      restMs: 500,
+    });
     await crowd.says(400);
     await shop.kill('chat-1');
     await crowd.says(400);

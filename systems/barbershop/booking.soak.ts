@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { Barbershop } from './testing/barbershop.ts';
-import { at, bookingShortcuts } from './testing/booking.ts';
+import { bookingShortcuts, bookingTimeAt } from './testing/booking.ts';
 import type { User } from './testing/stage.ts';
 
 it('of 200 customers who book one slot at once, exactly one succeeds', async () => {
@@ -11,7 +11,7 @@ it('of 200 customers who book one slot at once, exactly one succeeds', async () 
   const customers: User[] = [];
   while (customers.length < 200) customers.push(...(await Promise.all([newUser(), newUser()])));
   for (const hour of [9, 10, 11]) {
-    const responses = await Promise.all(customers.map((each) => book(each, barber, at(hour))));
+    const responses = await Promise.all(customers.map((each) => book(each, barber, bookingTimeAt(hour))));
     expect(responses.map(({ status }) => status).sort()).toEqual([201, ...Array(199).fill(409)]);
   }
 }, 300_000);

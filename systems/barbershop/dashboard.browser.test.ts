@@ -3,7 +3,7 @@ import { openBrowser } from 'holdfast/service/testing/browser';
 import { expect, it, onTestFinished } from 'vitest';
 import { demo } from './demo/demo.ts';
 import { Barbershop } from './testing/barbershop.ts';
-import { Visitor } from './testing/visitor.ts';
+import { BrowserUser } from './testing/visitor.ts';
 
 /** Set SCREENSHOTS to a folder to save screenshots there. */
 it('an admin compares barbers, and a barber sees only their own statistics', async () => {
@@ -14,7 +14,7 @@ it('an admin compares barbers, and a barber sees only their own statistics', asy
   await demo({ addressOf, clusterKey: await shop.clusterKey(), print() {} });
   await shop.run('admin', 'carl');
   const visit = async (username: string, width: number) => {
-    const visitor = await Visitor.come(addressOf('gateway'), browser, width);
+    const visitor = await BrowserUser.come(addressOf('gateway'), browser, width);
     await visitor.page.setViewportSize({ width, height: 1_150 });
     await visitor.signIn({ username, password: 'barbershop' }, '/dashboard');
     await visitor.page.getByRole('img', { name: /^Revenue.*Rosa up to [1-9]/ }).waitFor();

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { Barbershop } from './testing/barbershop.ts';
-import { at, bookingShortcuts } from './testing/booking.ts';
+import { bookingShortcuts, bookingTimeAt } from './testing/booking.ts';
 import { OpenSearch } from './testing/opensearch.ts';
 
 /** Needs OpenSearch: see testing/opensearch.ts. */
@@ -29,7 +29,7 @@ it('every log line is in OpenSearch exactly once, after its outage and a kill of
   const load = (async () => {
     while (isBusy && deletions.length < 200) {
       const customer = await newUser();
-      await act(barber, (await book(customer, barber, at(9))).body, 'decline');
+      await act(barber, (await book(customer, barber, bookingTimeAt(9))).body, 'decline');
       await Promise.all(Array.from({ length: 12 }, () => ask(customer, 'GET', '/chat/chats/list/my')));
       const { status, headers } = await ask(customer, 'DELETE', `/accounts/${customer.id}`);
       if (status === 204) deletions.push(headers.get('x-transaction-id') as string);

@@ -2,9 +2,9 @@ import { ServiceProcess } from 'holdfast/service/testing';
 import { resolveTopology } from 'holdfast/topology';
 import { expect, it, onTestFinished } from 'vitest';
 import barbershop from './system.ts';
-import { openStage, signUpAndSignIn } from './testing/stage.ts';
+import { openFixture, signUpAndSignIn } from './testing/stage.ts';
 
-const stage = openStage({ isLab: false });
+const stage = openFixture({ isLab: false });
 
 it('trusts a gateway that is added later and sends it revocations', async () => {
   const { shop, anna, carl } = stage();

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { authenAtGateway } from './testing/authen-acceptance.ts';
-import { at, bookingShortcuts } from './testing/booking.ts';
+import { bookingShortcuts, bookingTimeAt } from './testing/booking.ts';
 import { chatAtGateway } from './testing/chat-acceptance.ts';
 import { refusalsAtGateway } from './testing/refusal-acceptance.ts';
 import { serversAcceptance } from './testing/servers-acceptance.ts';
-import { openStage } from './testing/stage.ts';
+import { openFixture } from './testing/stage.ts';
 
 describe('the barbershop with AUTH=lab, which trusts X-User', () => {
-  const stage = openStage({ isLab: true });
+  const stage = openFixture({ isLab: true });
 
   authenAtGateway(stage);
   chatAtGateway(stage);
@@ -22,7 +22,7 @@ describe('the barbershop with AUTH=lab, which trusts X-User', () => {
     const { newUser, newBarber, book, act, ask, reaches } = bookingShortcuts(stage);
     const [anna, ben] = [await newUser(), await newBarber()];
     expect((await ask(undefined, 'GET', '/booking/appointments')).status).toBe(403);
-    expect((await act(ben, (await book(anna, ben, at(10))).body, 'decline')).status).toBe(200);
+    expect((await act(ben, (await book(anna, ben, bookingTimeAt(10))).body, 'decline')).status).toBe(200);
     expect((await ask(undefined, 'DELETE', `/accounts/${anna.id}`)).status).toBe(204);
     const { body } = await ask(ben, 'DELETE', `/accounts/${ben.id}?mode=saga&grace_s=600`);
     expect((await ask(undefined, 'POST', `/transactions/${body.transaction_id}/cancel`)).status).toBe(202);

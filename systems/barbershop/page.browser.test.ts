@@ -2,24 +2,24 @@ import { openBrowser } from 'holdfast/service/testing/browser';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { demo } from './demo/demo.ts';
-import { Guest, type Person } from './demo/guest.ts';
-import { send } from './demo/request.ts';
+import { DemoClient, type DemoUser } from './demo/guest.ts';
+import { sendJsonRequest } from './demo/request.ts';
 import { Barbershop } from './testing/barbershop.ts';
-import { Visitor } from './testing/visitor.ts';
+import { BrowserUser } from './testing/visitor.ts';
 
 /** Tests the page in a real browser against the whole barbershop. */
 
 vi.setConfig({ testTimeout: 90_000, hookTimeout: 90_000 });
 
 const password = 'a long secret';
-const ben: Person = {
+const ben: DemoUser = {
   username: 'ben',
   password,
   first_name: 'Ben',
   last_name: 'Kowalski',
   user_type: 'employee',
 };
-const customer = (username: string, first_name: string, last_name: string): Person => {
+const customer = (username: string, first_name: string, last_name: string): DemoUser => {
   return { username, password, first_name, last_name, user_type: 'customer' };
 };
 const script = '<img src=x onerror=alert(1)>';
@@ -27,15 +27,15 @@ const script = '<img src=x onerror=alert(1)>';
 let shop: Barbershop;
 let gateway: string;
 let browser: Browser;
-let ofBen: Guest;
-let barber: Visitor;
+let ofBen: DemoClient;
+let barber: BrowserUser;
 
 beforeAll(async () => {
   [shop, browser] = await Promise.all([Barbershop.start(), openBrowser()]);
   gateway = `http://${shop.gateway}`;
   await demo({ addressOf: () => gateway, print: () => {} });
-  ofBen = await Guest.signUp(gateway, ben);
-  barber = await Visitor.come(gateway, browser);
+  ofBen = await DemoClient.signUp(gateway, ben);
+  barber = await BrowserUser.come(gateway, browser);
   await barber.signIn(ben);
 });
 
@@ -45,7 +45,7 @@ afterAll(async () => {
 });
 
 it('a fresh barbershop shows the demo users, chats and ratings', async () => {
-  const rosa = await Visitor.come(gateway, browser, 375);
+  const rosa = await BrowserUser.come(gateway, browser, 375);
   await rosa.signIn({ username: 'rosa', password: 'barbershop' });
   await rosa.page
     .getByRole('link', { name: /Carl Berg.*Can I come a little later today\? 1 unread/ })
@@ -58,8 +58,8 @@ it('a fresh barbershop shows the demo users, chats and ratings', async () => {
 
 it('two users see every message once and in order despite going offline and instance kills', async () => {
   const person = customer('dunn', '<b>Anna</b>', 'Dunn');
-  await Guest.signUp(gateway, person);
-  const anna = await Visitor.come(gateway, browser);
+  await DemoClient.signUp(gateway, person);
+  const anna = await BrowserUser.come(gateway, browser);
   await anna.signIn(person);
   await anna.page.getByRole('button', { name: 'Talk Ben' }).click();
   await anna.say(script);
@@ -102,9 +102,9 @@ it('two users see every message once and in order despite going offline and inst
 
 it('replaces a WebSocket that goes silent without closing', async () => {
   const person = customer('gwen', 'Gwen', 'Hall');
-  const guest = await Guest.signUp(gateway, person);
+  const guest = await DemoClient.signUp(gateway, person);
   const chat = await guest.talkTo(ofBen);
-  const gwen = await Visitor.come(gateway, browser);
+  const gwen = await BrowserUser.come(gateway, browser);
   let isDead = false;
   await gwen.page.routeWebSocket(/\/chat\/chat\//, (socket) => {
     const server = socket.connectToServer();
@@ -127,9 +127,9 @@ it('replaces a WebSocket that goes silent without closing', async () => {
 
 it('a chat reconnects when another tab replaces the token during the reconnection', async () => {
   const person = customer('hugo', 'Hugo', 'Lind');
-  const guest = await Guest.signUp(gateway, person);
+  const guest = await DemoClient.signUp(gateway, person);
   const chat = await guest.talkTo(ofBen);
-  const hugo = await Visitor.come(gateway, browser);
+  const hugo = await BrowserUser.come(gateway, browser);
   await hugo.signIn(person);
   await hugo.openChat('Ben Kowalski');
   await hugo.page.getByText('Nothing said yet. Say hello.').waitFor();
@@ -156,8 +156,8 @@ it('a chat reconnects when another tab replaces the token during the reconnectio
 
 it.each([-3, 3])('sign-in works with a clock that is off by %i hours', async (hours) => {
   const person = customer(`ida${hours}`, 'Ida', 'Holm');
-  await Guest.signUp(gateway, person);
-  const ida = await Visitor.come(gateway, browser);
+  await DemoClient.signUp(gateway, person);
+  const ida = await BrowserUser.come(gateway, browser);
   const shiftedMs = hours * 3_600_000;
   await ida.context.addInitScript(`{
     const { now } = Date;
@@ -176,8 +176,8 @@ it.each([-3, 3])('sign-in works with a clock that is off by %i hours', async (ho
 
 it('signing out ends the session in all tabs and revokes the token', async () => {
   const person = customer('carla', 'Carla', 'Berg');
-  await Guest.signUp(gateway, person);
-  const carla = await Visitor.come(gateway, browser);
+  await DemoClient.signUp(gateway, person);
+  const carla = await BrowserUser.come(gateway, browser);
   await carla.signIn(person, '/account');
   const other = await carla.context.newPage();
   await other.goto(carla.page.url());
@@ -186,7 +186,9 @@ it('signing out ends the session in all tabs and revokes the token', async () =>
     "JSON.parse(localStorage.getItem('barbershop.session')).token",
   );
   const overview = () =>
-    send(gateway, 'GET', '/chat/chats/overview', undefined, { authorization: `Bearer ${token}` });
+    sendJsonRequest(gateway, 'GET', '/chat/chats/overview', undefined, {
+      authorization: `Bearer ${token}`,
+    });
   expect(await overview()).toEqual([]);
   await carla.page.getByRole('button', { name: 'Sign out' }).click();
   for (const page of [carla.page, other]) await page.getByRole('heading', { name: 'Come in' }).waitFor();
@@ -199,8 +201,8 @@ it('signing out ends the session in all tabs and revokes the token', async () =>
 
 it('a user stays signed in after a password change even if another tab clears the session', async () => {
   const person = customer('kurt', 'Kurt', 'Roth');
-  await Guest.signUp(gateway, person);
-  const kurt = await Visitor.come(gateway, browser);
+  await DemoClient.signUp(gateway, person);
+  const kurt = await BrowserUser.come(gateway, browser);
   const { page } = kurt;
   await kurt.signIn(person, '/account');
   const ended = Promise.withResolvers<void>();
@@ -223,8 +225,8 @@ it('a user stays signed in after a password change even if another tab clears th
 
 it('a page restored from the back/forward cache notices that its session has ended', async () => {
   const person = customer('jane', 'Jane', 'Roe');
-  await Guest.signUp(gateway, person);
-  const jane = await Visitor.come(gateway, browser);
+  await DemoClient.signUp(gateway, person);
+  const jane = await BrowserUser.come(gateway, browser);
   await jane.signIn(person, '/account');
   // Block all requests, so that no response can reveal the sign-out.
   await jane.page.route(/\/(chat|authen)\//, (route) => route.abort());
@@ -239,10 +241,10 @@ it('a page restored from the back/forward cache notices that its session has end
 it('loads older messages on scrolling up', async () => {
   const person = customer('dora', 'Dora', 'Maar');
   const texts = Array.from({ length: 120 }, (_, index) => `Message ${index + 1}`);
-  const guest = await Guest.signUp(gateway, person);
+  const guest = await DemoClient.signUp(gateway, person);
   const chat = await guest.talkTo(ofBen);
   await guest.say(chat, ...texts);
-  const dora = await Visitor.come(gateway, browser);
+  const dora = await BrowserUser.come(gateway, browser);
   await dora.signIn(person);
   await dora.openChat('Ben Kowalski');
   await expect.poll(() => dora.said()).toEqual(texts.slice(-50));
@@ -263,7 +265,7 @@ it('loads older messages on scrolling up', async () => {
 });
 
 it('a user signs up by keyboard, rates a barber, changes the password and deletes the account', async () => {
-  const eva = await Visitor.come(gateway, browser, 375);
+  const eva = await BrowserUser.come(gateway, browser, 375);
   const { page } = eva;
   await eva.open('/signup');
   await page.getByLabel('First name').focus();
@@ -294,14 +296,14 @@ it('a user signs up by keyboard, rates a barber, changes the password and delete
   await page.getByRole('button', { name: 'Delete it' }).click();
   await page.getByText('Your account is deleted').waitFor();
   const again = { username: 'eva', password: 'another secret' };
-  await expect(send(gateway, 'POST', '/authen/authen/signin', again)).rejects.toThrow(
+  await expect(sendJsonRequest(gateway, 'POST', '/authen/authen/signin', again)).rejects.toThrow(
     'Invalid credentials.',
   );
   await eva.context.close();
 });
 
 /** With SCREENSHOTS set to a folder, it also saves what the page looks like. */
-async function inspect(visitor: Visitor, name: string): Promise<void> {
+async function inspect(visitor: BrowserUser, name: string): Promise<void> {
   const { page } = visitor;
   expect(await visitor.barriers('light')).toEqual([]);
   expect(await page.evaluate('document.documentElement.scrollWidth - innerWidth')).toBe(0);
@@ -313,12 +315,13 @@ it('a barber sets hours and confirms what a customer books, who later cancels an
     { ...ben, username: 'otto', first_name: 'Otto' },
     customer('lena', 'Lena', 'Moss'),
   ] as const;
-  for (const person of people) await Guest.signUp(gateway, person);
+  for (const person of people) await DemoClient.signUp(gateway, person);
   const [otto, lena] = [
-    await Visitor.come(gateway, browser, 800),
-    await Visitor.come(gateway, browser, 375),
+    await BrowserUser.come(gateway, browser, 800),
+    await BrowserUser.come(gateway, browser, 375),
   ];
-  const press = ({ page }: Visitor, name: string | RegExp) => page.getByRole('button', { name }).click();
+  const press = ({ page }: BrowserUser, name: string | RegExp) =>
+    page.getByRole('button', { name }).click();
   await otto.signIn(people[0], '/appointments');
   await otto.page.getByRole('link', { name: 'Set your working hours' }).click();
   await otto.page.getByLabel('Monday').fill('mornings');
@@ -383,7 +386,7 @@ it('every view is accessible and fits the screen, in light and dark mode at all 
     [768, 'dark'],
     [1280, 'light'],
   ] as const;
-  const finn = await Guest.signUp(gateway, customer('finn', 'Finn', 'Olsen'));
+  const finn = await DemoClient.signUp(gateway, customer('finn', 'Finn', 'Olsen'));
   await finn.say(await finn.talkTo(ofBen), 'Hello');
   await barber.openChat('Finn Olsen');
   const chat = page.url().replace(/.*barbershop/, '');
@@ -398,7 +401,7 @@ it('every view is accessible and fits the screen, in light and dark mode at all 
     await page.setViewportSize({ width: 768, height: 200 });
     expect(await page.evaluate('document.documentElement.scrollHeight')).toBe(200);
   }
-  const stranger = await Visitor.come(gateway, browser, 375);
+  const stranger = await BrowserUser.come(gateway, browser, 375);
   for (const place of ['/', '/signup']) {
     await stranger.open(place);
     for (const scheme of ['light', 'dark'] as const) expect(await stranger.barriers(scheme)).toEqual([]);

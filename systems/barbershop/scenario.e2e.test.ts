@@ -1,6 +1,6 @@
 import { simulate } from 'holdfast/simulate';
 import { expect, it } from 'vitest';
-import scenario, { Shop } from './scenario.ts';
+import scenario, { ScenarioClient } from './scenario.ts';
 
 const config = new URL('../../holdfast.config.ts', import.meta.url);
 const options = { ...scenario, config, systems: ['barbershop'] };
@@ -18,7 +18,7 @@ it("puts one reminder into the customer's chat, a day before a confirmed appoint
     faults: [],
     async workload({ address, skip, sleep }) {
       skip(Date.parse('2097-01-06T09:59:45Z') - Date.now());
-      const shop = new Shop(address('gateway'));
+      const shop = new ScenarioClient(address('gateway'));
       const [barber, customer] = [await shop.join('employee'), await shop.join('customer')];
       const hours = { time_zone: 'UTC', slot_minutes: 60, price: 1, week: { mon: [['00:00', '24:00']] } };
       await shop.send(barber, 'PUT /booking/hours', [200], hours);

@@ -19,7 +19,7 @@ interface Response {
 }
 
 /** A client that uses the barbershop as the page does, retrying transient failures. */
-export class Shop {
+export class ScenarioClient {
   readonly #gateway: string;
 
   constructor(gateway: string) {
@@ -106,7 +106,7 @@ export class Shop {
 
 /** Three customers chat and book. Two then delete their accounts, and the third one's deletion is refused. */
 async function workload({ address }: Simulated) {
-  const shop = new Shop(address('gateway'));
+  const shop = new ScenarioClient(address('gateway'));
   const [barber, stayer, leaver, lingerer] = (await Promise.all(
     (['employee', 'customer', 'customer', 'customer'] as const).map((type) => shop.join(type)),
   )) as [User, User, User, User];

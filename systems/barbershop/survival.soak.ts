@@ -3,7 +3,7 @@ import { seedOf } from 'holdfast/host/acceptance';
 import { Prng } from 'holdfast/std';
 import { afterEach, expect, it } from 'vitest';
 import { Barbershop } from './testing/barbershop.ts';
-import { Crowd } from './testing/crowd.ts';
+import { ConcurrentChatUsers } from './testing/crowd.ts';
 
 const killEveryMs = 10_000;
 const kills = 6;
@@ -15,7 +15,12 @@ afterEach(() => shop?.stop());
 it('2,000 clients in 200 chats lose and duplicate no message while instances are killed', async () => {
   const prng = new Prng(seedOf(import.meta.url));
   shop = await Barbershop.start();
-  const crowd = await Crowd.gather(shop, { pairs: 10, chatsEach: 20, connectionsEach: 5, restMs: 4_000 });
+  const crowd = await ConcurrentChatUsers.gather(shop, {
+    pairs: 10,
+    chatsEach: 20,
+    connectionsEach: 5,
+    restMs: 4_000,
+  });
   await crowd.says(2_000);
   for (let count = 0; count < kills; count++) {
     await setTimeout(killEveryMs);

@@ -1,10 +1,10 @@
 import { fileURLToPath } from 'node:url';
 import { defineSystem } from 'holdfast/topology';
-import { etl, exportWarehouse } from './analytics/commands.ts';
-import { admin } from './commands/admin.ts';
+import { etlCommand, exportWarehouse } from './analytics/commands.ts';
+import { adminCommand } from './commands/admin.ts';
 import { demoCommand } from './commands/demo.ts';
-import { reads } from './commands/reads.ts';
-import { say } from './commands/say.ts';
+import { readsCommand } from './commands/reads.ts';
+import { sayCommand } from './commands/say.ts';
 import { AnalyticsApi } from './contracts/analytics.ts';
 import { AuthenApi } from './contracts/authen.ts';
 import { BookingApi } from './contracts/booking.ts';
@@ -96,7 +96,7 @@ export default defineSystem({
     },
     auth: { service: 'authen' },
   },
-  commands: [admin, demoCommand, say, reads, etl, exportWarehouse],
+  commands: [adminCommand, demoCommand, sayCommand, readsCommand, etlCommand, exportWarehouse],
   drill: {
     clients: () => import('./load/drill.ts'),
     bugs: ['double-message', 'early-commit'],

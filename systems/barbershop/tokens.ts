@@ -20,7 +20,7 @@ export interface Caller {
 /** The caller of an operation that lab mode opens to all. */
 export const labModeCaller: Caller = { id: 0, userType: 'admin', session: 0 };
 
-export interface Directory<Who> {
+export interface UserDirectory<Who> {
   /** Finds the user whom `X-User` names in lab mode. */
   claimed?(id: number): Promise<Who | undefined>;
   /**
@@ -35,7 +35,7 @@ export interface Directory<Who> {
 export type Identities<Who extends Caller> = ReturnType<typeof openIdentities<Who>>;
 
 /** Identifies users by their tokens, with the error messages that the barbershop's clients expect. */
-export function openIdentities<Who extends Caller>(context: ServiceContext, directory: Directory<Who>) {
+export function openIdentities<Who extends Caller>(context: ServiceContext, directory: UserDirectory<Who>) {
   const { name: service, calls, env, host, log } = context;
   const isLab = isLabMode(env);
   if (isLab) log.warn('AUTH=lab: ANY CLIENT may read and change all data, and say who they are.');

@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { allDayHours, at, bookingShortcuts } from './testing/booking.ts';
-import { Crowd } from './testing/crowd.ts';
+import { allDayHours, bookingShortcuts, bookingTimeAt } from './testing/booking.ts';
+import { ConcurrentChatUsers } from './testing/crowd.ts';
 import { Rollout } from './testing/rollout.ts';
-import { names, password, signIn } from './testing/stage.ts';
+import { signIn, testPassword, testUserNames } from './testing/stage.ts';
 
 /** Signs up and starts a chat, again and again, and records what was acknowledged. */
 function newcomers(shop: Rollout, barberId: number) {
@@ -15,9 +15,9 @@ function newcomers(shop: Rollout, barberId: number) {
     throw new Error(`${path} ${response.status} ${response.body?.detail}`);
   };
   const arrive = async (username: string) => {
-    await post('/authen/authen/signup', { username, password, ...names });
+    await post('/authen/authen/signup', { username, password: testPassword, ...testUserNames });
     record.accounts.push(username);
-    const { token } = await post('/authen/authen/signin', { username, password });
+    const { token } = await post('/authen/authen/signin', { username, password: testPassword });
     await post(`/chat/chats/start?employee_id=${barberId}`, undefined, {
       authorization: `Bearer ${token}`,
     });
@@ -49,7 +49,7 @@ it('a rolling upgrade under load loses nothing and gates features that old insta
   await shop.askInternal('authen-1', 'PUT', `/_holdfast/admins/${username}`);
   const admin = await signIn(stage, username);
   const size = { pairs: 2, chatsEach: 3, connectionsEach: 2, restMs: 200 };
-  const crowd = await Crowd.gather(shop, size);
+  const crowd = await ConcurrentChatUsers.gather(shop, size);
   const load = newcomers(shop, barber.id);
   onTestFinished(load.stop);
   const upgrade = async (...instances: string[]) => {
@@ -59,7 +59,7 @@ it('a rolling upgrade under load loses nothing and gates features that old insta
     }
   };
   const gated = async () => [
-    await book(customer, barber, at(9)),
+    await book(customer, barber, bookingTimeAt(9)),
     await ask(leaver, 'DELETE', `/accounts/${leaver.id}`),
     await ask(admin, 'POST', '/analytics/etl/run'),
   ];

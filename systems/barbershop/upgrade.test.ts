@@ -1,9 +1,9 @@
 import { copyFile } from 'node:fs/promises';
 import { newSqlite } from 'holdfast/database/testing';
-import { fixture, upgradeAcceptance } from './testing/upgrade-acceptance.ts';
+import { schema3FixtureUrl, upgradeAcceptance } from './testing/upgrade-acceptance.ts';
 
 upgradeAcceptance('sqlite', async (service) => {
   const place = await newSqlite();
-  await copyFile(fixture(`${service}.sqlite`), String(place.env.DATABASE_FILE));
+  await copyFile(schema3FixtureUrl(`${service}.sqlite`), String(place.env.DATABASE_FILE));
   return place;
 });

@@ -1,7 +1,7 @@
 import type { CommandContext, SystemCommand } from 'holdfast/topology';
 
 /** `holdfast echo call hello`: sends a message through B to A. */
-export const call: SystemCommand = {
+export const callCommand: SystemCommand = {
   name: 'call',
   summary: 'have echo-b pass a message on to echo-a, and show what comes back',
   usage: '<message>',
@@ -20,7 +20,7 @@ export const call: SystemCommand = {
 };
 
 /** `holdfast echo delay 2`: makes A slow while it runs. */
-export const delay: SystemCommand = {
+export const delayCommand: SystemCommand = {
   name: 'delay',
   summary: 'let every echo of echo-a wait, up to 5 seconds; without a number, show how long it waits',
   usage: '[seconds]',

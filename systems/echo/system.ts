@@ -1,5 +1,5 @@
 import { defineSystem } from 'holdfast/topology';
-import { call, delay } from './commands.ts';
+import { callCommand, delayCommand } from './commands.ts';
 
 export default defineSystem({
   name: 'echo',
@@ -14,7 +14,7 @@ export default defineSystem({
     // gRPC: the path is the procedure's name.
     { prefix: '/serviceA.ServiceA', keepPrefix: true, service: 'echo-a' },
   ],
-  commands: [call, delay],
+  commands: [callCommand, delayCommand],
   drill: { clients: () => import('./load/drill.ts') },
   try: ['curl "{echo-b}/call-echo?msg=hello"', 'curl "{gateway}/echo-b/call-echo?msg=hi"'],
 });

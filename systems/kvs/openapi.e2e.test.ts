@@ -3,10 +3,10 @@ import { freePort, type ServiceResponse, until } from 'holdfast/service/testing'
 import { keyHeader } from 'holdfast/std';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { addKeyRoutes } from './replica/key-routes.ts';
-import { addPlainRoutes } from './replica/plain-routes.ts';
+import { addStatelessRoutes } from './replica/plain-routes.ts';
 import { addViewRoutes } from './replica/view-routes.ts';
 import { Cluster } from './testing/cluster.ts';
-import { documented, problemsOf, routes } from './testing/contract.ts';
+import { contractViolationsOf, documentedResponses, documentedRoutes } from './testing/contract.ts';
 import { Instance } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
@@ -35,7 +35,7 @@ async function ask(
     [keyHeader]: key,
     ...headers,
   });
-  expect(problemsOf(route, told.status, told.body)).toEqual([]);
+  expect(contractViolationsOf(route, told.status, told.body)).toEqual([]);
   seen.add(`${route} ${told.status}`);
   return told;
 }
@@ -89,7 +89,7 @@ it('every documented response occurs and matches its schema', {
     await ask(`${method} /view`, '/view', {});
     await ask(`${method} /view`, '/view', member, { [keyHeader]: 'another' });
   }
-  for (const each of routes()) {
+  for (const each of documentedRoutes()) {
     const target = (each.split(' ')[1] as string).replace(/\{\w+\}/, 'a');
     expect((await ask(each, target, large)).status).toBe(413);
     await ask(each, target, 'no JSON');
@@ -97,7 +97,7 @@ it('every documented response occurs and matches its schema', {
   await aloneThereIsNoView();
   await cutOff();
   await fullDisk();
-  expect(documented().filter((each) => !seen.has(each) && !elsewhere.includes(each))).toEqual([]);
+  expect(documentedResponses().filter((each) => !seen.has(each) && !elsewhere.includes(each))).toEqual([]);
 });
 
 async function aloneThereIsNoView(): Promise<void> {
@@ -156,7 +156,7 @@ it('the OpenAPI document lists exactly the registered routes', async () => {
   const untouched = {} as never;
   addKeyRoutes(app, untouched, { isReplicated: true } as never);
   addViewRoutes(app, untouched, { requireKey: (_request, _reply, done) => done() });
-  addPlainRoutes(app);
+  addStatelessRoutes(app);
   await app.ready();
-  expect(routes().toSorted()).toEqual(found.toSorted());
+  expect(documentedRoutes().toSorted()).toEqual(found.toSorted());
 });

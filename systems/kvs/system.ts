@@ -1,7 +1,7 @@
 import { defineSystem } from 'holdfast/topology';
-import { deleteKey, get, put } from './commands/key-commands.ts';
-import { token } from './commands/token-command.ts';
-import { view } from './commands/view-command.ts';
+import { deleteCommand, getCommand, putCommand } from './commands/key-commands.ts';
+import { tokenCommand } from './commands/token-command.ts';
+import { viewCommand } from './commands/view-command.ts';
 
 export default defineSystem({
   name: 'kvs',
@@ -16,7 +16,7 @@ export default defineSystem({
     },
   },
   routes: [{ prefix: '/kvs-service', service: 'kvs' }],
-  commands: [put, get, deleteKey, view, token],
+  commands: [putCommand, getCommand, deleteCommand, viewCommand, tokenCommand],
   drill: { clients: () => import('./load/drill.ts'), stores: ['kvs'] },
   try: [
     'npx holdfast kvs put greeting \'"hello"\'',

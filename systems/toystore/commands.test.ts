@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { SystemCommand } from 'holdfast/topology';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { buy, order, toys } from './commands.ts';
+import { buyCommand, orderCommand, toysCommand } from './commands.ts';
 import { StandInStore } from './load/testing/store.ts';
 
 let store: StandInStore;
@@ -32,19 +32,19 @@ async function told(command: SystemCommand, args: readonly string[], address = s
 
 it('shows toys, takes an order, and looks it up', async () => {
   const lego = 'Lego & "Co"      1.00   10000 left';
-  expect(await told(toys, [])).toEqual([0, expect.arrayContaining([lego]), []]);
-  expect(await told(toys, ['Lego & "Co"'])).toEqual([0, [lego], []]);
+  expect(await told(toysCommand, [])).toEqual([0, expect.arrayContaining([lego]), []]);
+  expect(await told(toysCommand, ['Lego & "Co"'])).toEqual([0, [lego], []]);
   const hint = 'Look it up with: npx holdfast toystore order 0';
-  expect(await told(buy, ['Tux', '2'])).toEqual([0, [`Order 0: 2 Tux. ${hint}`], []]);
-  expect(await told(order, ['0'])).toEqual([0, ['Order 0: 2 Tux'], []]);
-  expect(await told(order, ['7'])).toEqual([1, [], ['order not found (404)']]);
+  expect(await told(buyCommand, ['Tux', '2'])).toEqual([0, [`Order 0: 2 Tux. ${hint}`], []]);
+  expect(await told(orderCommand, ['0'])).toEqual([0, ['Order 0: 2 Tux'], []]);
+  expect(await told(orderCommand, ['7'])).toEqual([1, [], ['order not found (404)']]);
 });
 
 it.each([
-  [toys, ['a', 'b'], 'toys [name]'],
-  [buy, [], 'buy <name> [quantity]'],
-  [buy, ['Tux', '-1'], 'buy <name> [quantity]'],
-  [order, ['x'], 'order <number>'],
+  [toysCommand, ['a', 'b'], 'toys [name]'],
+  [buyCommand, [], 'buy <name> [quantity]'],
+  [buyCommand, ['Tux', '-1'], 'buy <name> [quantity]'],
+  [orderCommand, ['x'], 'order <number>'],
 ])('prints the usage for invalid arguments: %o', async (command, args, usage) => {
   expect(await told(command, args)).toEqual([2, [], [`Usage: npx holdfast toystore ${usage}`]]);
 });
@@ -58,16 +58,20 @@ it('buy retries a dropped connection with the same key and reports an unknown ou
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  expect(await told(buy, ['Tux'], address)).toEqual([0, [expect.stringContaining('Order 7: 1 Tux')], []]);
+  expect(await told(buyCommand, ['Tux'], address)).toEqual([
+    0,
+    [expect.stringContaining('Order 7: 1 Tux')],
+    [],
+  ]);
   expect(keys).toEqual([expect.any(String), keys[0]]);
   leavesBefore = Number.POSITIVE_INFINITY;
-  expect((await told(buy, ['Tux'], address))[2]).toEqual([
+  expect((await told(buyCommand, ['Tux'], address))[2]).toEqual([
     expect.stringContaining('The order may have been placed all the same.'),
   ]);
   server.close();
 });
 
 it('explains how to start the store when it is unreachable', async () => {
-  const [code, , err] = await told(toys, [], 'http://127.0.0.1:1');
+  const [code, , err] = await told(toysCommand, [], 'http://127.0.0.1:1');
   expect([code, err]).toEqual([1, [expect.stringMatching(/cannot be reached .* Nothing runs: start it/)]]);
 });

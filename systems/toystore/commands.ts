@@ -1,10 +1,10 @@
 import { randomUUID } from 'node:crypto';
 import type { CommandContext, SystemCommand, SystemLoad } from 'holdfast/topology';
 import type { Order, Product } from './front-end/contract.ts';
-import { options } from './load/settings.ts';
+import { loadOptions } from './load/settings.ts';
 
 /** `holdfast toystore toys`: the catalog as customers see it. */
-export const toys: SystemCommand = {
+export const toysCommand: SystemCommand = {
   name: 'toys',
   summary: 'show the toys with their prices, and how many are left',
   usage: '[name]',
@@ -26,7 +26,7 @@ export const toys: SystemCommand = {
 };
 
 /** `holdfast toystore buy Tux 2` */
-export const buy: SystemCommand = {
+export const buyCommand: SystemCommand = {
   name: 'buy',
   summary: 'order a toy, one of it unless specified otherwise',
   usage: '<name> [quantity]',
@@ -49,7 +49,7 @@ export const buy: SystemCommand = {
 };
 
 /** `holdfast toystore order 0` */
-export const order: SystemCommand = {
+export const orderCommand: SystemCommand = {
   name: 'order',
   summary: 'look an order up by its number',
   usage: '<number>',
@@ -64,9 +64,9 @@ export const order: SystemCommand = {
 };
 
 /** `holdfast load toystore`. Its modules are imported only when it runs. */
-export const load: SystemLoad = {
+export const loadCommand: SystemLoad = {
   summary: 'customers look toys up, order, and read back what they ordered; replicas may be killed',
-  options,
+  options: loadOptions,
   run: async (context) => (await import('./load/command.ts')).loadToystore(context),
 };
 

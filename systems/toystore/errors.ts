@@ -1,8 +1,10 @@
 import type { FastifyReply } from 'fastify';
-import type { Refusal } from './catalog/core/entries.ts';
+import type { PurchaseRefusal } from './catalog/core/entries.ts';
 
 /** The status and message with which both the catalog and the order service refuse a purchase. */
-export const refusals: Readonly<Record<Refusal, readonly [status: number, message: string]>> = {
+export const refusalResponses: Readonly<
+  Record<PurchaseRefusal, readonly [status: number, message: string]>
+> = {
   'unknown-product': [404, 'product not found'],
   'not-enough-stock': [400, 'not enough stock'],
 };

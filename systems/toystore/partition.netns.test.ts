@@ -1,25 +1,25 @@
 import { must } from 'holdfast/std';
 import { afterEach, expect, it } from 'vitest';
-import { audit } from './testing/audit.ts';
+import { auditOrders } from './testing/audit.ts';
 import { Customers } from './testing/customers.ts';
 import { limits } from './testing/limits.ts';
-import { WiredToystore } from './testing/wired-toystore.ts';
+import { NamespacedToystore } from './testing/wired-toystore.ts';
 
-let wired: WiredToystore | undefined;
+let wired: NamespacedToystore | undefined;
 
 afterEach(() => wired?.stop());
 
 it(
   'no order fails when each replica is partitioned for 2 s, starting with the leader',
   async ({ annotate }) => {
-    wired = await WiredToystore.start({ toys: { Tux: 1_000_000, Uno: 1_000_000 } });
+    wired = await NamespacedToystore.start({ toys: { Tux: 1_000_000, Uno: 1_000_000 } });
     const { store } = wired;
     const customers = new Customers(store, ['Tux', 'Uno']);
     const leader = must(await store.leader(), 'a leader');
     const others = store.replicas.filter((each) => each !== leader);
     for (const replica of [leader, ...others]) await wired.cutOff(replica, 2_000);
     const { bought, failed, unsure, longestMs } = await customers.leave();
-    expect(await audit(store, customers)).toEqual([]);
+    expect(await auditOrders(store, customers)).toEqual([]);
     expect([failed, unsure]).toEqual([[], 0]);
     expect(bought.length).toBeGreaterThan(10);
     await annotate(`${bought.length} orders, the longest took ${Math.round(longestMs)} ms`);

@@ -1,10 +1,10 @@
 import { setTimeout } from 'node:timers/promises';
 import { Prng } from 'holdfast/std';
 import { afterEach, beforeEach, expect, inject, it } from 'vitest';
-import { audit } from './testing/audit.ts';
+import { auditOrders } from './testing/audit.ts';
 import { Customers } from './testing/customers.ts';
 import { Toystore } from './testing/toystore.ts';
-import { injectFaultsPeriodically, killed, pauseFault } from './testing/trouble.ts';
+import { injectFaultsPeriodically, killAndRestart, pauseFault } from './testing/trouble.ts';
 
 const catalogKills = inject('isFull') ? 100 : 20;
 
@@ -18,7 +18,7 @@ beforeEach(async () => {
 afterEach(() => store.stop());
 
 it.each([
-  ['killed with -9 every 5 s', 60_000, 5_000, killed],
+  ['killed with -9 every 5 s', 60_000, 5_000, killAndRestart],
   ['stopped for 10 s each', 60_000, 15_000, pauseFault(10_000)],
 ] as const)(
   'no order fails when replicas, mostly the leader, are %s for a minute',
@@ -27,7 +27,7 @@ it.each([
     const customers = new Customers(store, toys);
     await injectFaultsPeriodically(store, { prng: new Prng(everyMs), forMs, everyMs, befall });
     const { bought, failed, unsure, longestMs } = await customers.leave();
-    expect(await audit(store, customers)).toEqual([]);
+    expect(await auditOrders(store, customers)).toEqual([]);
     expect([failed, unsure]).toEqual([[], 0]);
     process.stdout.write(`${bought.length} orders, the longest took ${Math.round(longestMs)} ms\n`);
   },
@@ -44,7 +44,7 @@ it(`loses and duplicates no stock when the catalog is killed ${catalogKills} tim
     await store.catalog.start();
   }
   const { bought, failed, longestMs } = await customers.leave();
-  expect(await audit(store, customers)).toEqual([]);
+  expect(await auditOrders(store, customers)).toEqual([]);
   expect(bought.length).toBeGreaterThan(100);
   const longest = `the longest took ${Math.round(longestMs)} ms`;
   process.stdout.write(`${bought.length} orders, ${failed.length} given up, ${longest}\n`);

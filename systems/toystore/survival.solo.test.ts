@@ -1,10 +1,10 @@
 import { Prng } from 'holdfast/std';
 import { afterEach, expect, it } from 'vitest';
-import { audit } from './testing/audit.ts';
+import { auditOrders } from './testing/audit.ts';
 import { Customers } from './testing/customers.ts';
 import { limits } from './testing/limits.ts';
 import { Toystore } from './testing/toystore.ts';
-import { injectFaultsPeriodically, killed } from './testing/trouble.ts';
+import { injectFaultsPeriodically, killAndRestart } from './testing/trouble.ts';
 
 let store: Toystore | undefined;
 
@@ -20,10 +20,10 @@ it(
       prng: new Prng(1),
       forMs: 15_000,
       everyMs: 5_000,
-      befall: killed,
+      befall: killAndRestart,
     });
     const { bought, failed, unsure, longestMs } = await customers.leave();
-    expect(await audit(made, customers)).toEqual([]);
+    expect(await auditOrders(made, customers)).toEqual([]);
     expect([failed, unsure]).toEqual([[], 0]);
     expect(bought.length).toBeGreaterThan(10);
     await annotate(`${bought.length} orders, the longest took ${Math.round(longestMs)} ms`);

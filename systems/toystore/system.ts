@@ -1,5 +1,5 @@
 import { defineSystem } from 'holdfast/topology';
-import { buy, load, order, toys } from './commands.ts';
+import { buyCommand, loadCommand, orderCommand, toysCommand } from './commands.ts';
 import { Toystore, timeoutMs } from './front-end/contract.ts';
 
 export default defineSystem({
@@ -22,8 +22,8 @@ export default defineSystem({
   },
   // The contract adds a route for each operation. This route forwards the aliases and the page.
   routes: [{ prefix: '/toystore', service: 'toystore', timeoutMs }],
-  commands: [toys, buy, order],
-  load,
+  commands: [toysCommand, buyCommand, orderCommand],
+  load: loadCommand,
   drill: {
     clients: () => import('./load/drill.ts'),
     stores: ['toystore-order'],

@@ -11,7 +11,7 @@ import { freePort, ServiceProcess } from 'holdfast/service/testing';
 import { keyHeader } from 'holdfast/std';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { checkOut, current } from '../../systems/barbershop/testing/release.ts';
+import { checkOutRelease, currentCheckout } from '../../systems/barbershop/testing/release.ts';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'holdfast-upgrade-'));
 const services = ['mail', 'payments', 'orders'];
@@ -19,7 +19,7 @@ const pair = (name) => [`${name}-1`, `${name}-2`];
 const instances = ['registry', ...['gateway', ...services].flatMap(pair)];
 const key = randomUUID();
 const patiently = { timeout: 90_000, interval: 200 };
-const [roots, ports, databases, running] = [{ new: current }, {}, {}, {}];
+const [roots, ports, databases, running] = [{ new: currentCheckout }, {}, {}, {}];
 /** The gateways that a load balancer would send requests to. */
 const gateways = new Set();
 
@@ -95,7 +95,7 @@ async function underLoad(count) {
 }
 
 beforeAll(async () => {
-  roots.old = checkOut('0b06e541', folder, ['--omit=dev', '--ignore-scripts', '--prefer-offline']);
+  roots.old = checkOutRelease('0b06e541', folder, ['--omit=dev', '--ignore-scripts', '--prefer-offline']);
   for (const [version, root] of Object.entries(roots)) {
     const project = join(folder, version);
     fs.cpSync(join(roots.old, 'templates'), project, { recursive: true });

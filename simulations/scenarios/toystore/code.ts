@@ -1,5 +1,5 @@
 import { openCatalog } from '../../../systems/toystore/catalog/open.ts';
-import { Book } from '../../../systems/toystore/order/core/book.ts';
+import { OrderBook } from '../../../systems/toystore/order/core/book.ts';
 import { OrderReplica } from '../../../systems/toystore/order/order-replica.ts';
 import type { OrderImplementation } from './replica.ts';
 
@@ -8,4 +8,4 @@ export interface Code extends OrderImplementation {
   readonly openCatalog: typeof openCatalog;
 }
 
-export const productionCode: Code = { openCatalog, Book, OrderReplica };
+export const productionCode: Code = { openCatalog, Book: OrderBook, OrderReplica };

@@ -1,6 +1,6 @@
 import { type Append, checkLog, type FinalLog, type NumberRead } from 'holdfast/checkers';
 import type { Simulation } from 'holdfast/simulator';
-import type { Book } from '../../../systems/toystore/order/core/book.ts';
+import type { OrderBook } from '../../../systems/toystore/order/core/book.ts';
 import type { Order } from '../../../systems/toystore/order/core/orders.ts';
 import { digestOf } from '../../../systems/toystore/order/digest.ts';
 import type { OrderOutcome } from './order-line.ts';
@@ -83,7 +83,7 @@ export class ShopHistory {
   }
 
   /** Returns the problem with the final order books, or undefined if there is none. */
-  broken(books: ReadonlyMap<string, Book>): string | undefined {
+  broken(books: ReadonlyMap<string, OrderBook>): string | undefined {
     const finals = [...books].map(([replica, book]) => this.#finalOf(replica, book));
     const contents = finals[0]?.entries.map(({ content }) => content) ?? [];
     const reads = this.#found.map((found): NumberRead => {
@@ -96,7 +96,7 @@ export class ShopHistory {
     return `The orders are ${kind}: ${lines.join('\n')}`;
   }
 
-  #finalOf(replica: string, book: Book): FinalLog {
+  #finalOf(replica: string, book: OrderBook): FinalLog {
     const keys = new Map([...this.#purchases.keys()].map((key) => [book.orderWith(digestOf(key)), key]));
     const entries = Array.from({ length: book.orders.length }, (_, number) => {
       const { name, quantity } = book.orders.at(number) as Order;

@@ -1,14 +1,14 @@
 import type { Host } from 'holdfast/host';
 import { type Member, openReplicatedLog, type ReplicatedLog } from 'holdfast/replicated-log';
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
-import type { Book } from '../../../systems/toystore/order/core/book.ts';
+import type { OrderBook } from '../../../systems/toystore/order/core/book.ts';
 import type { OrderResult } from '../../../systems/toystore/order/core/events.ts';
 import type {
   FindResult,
   OrderReplica,
   PurchaseRequest,
 } from '../../../systems/toystore/order/order-replica.ts';
-import { ReplicaWatch } from '../../../systems/toystore/order/testing/replica-watch.ts';
+import { ReplicaChecker } from '../../../systems/toystore/order/testing/replica-watch.ts';
 import { SimulatedCatalogClient } from './catalog-line.ts';
 import { serve } from './exchange.ts';
 import type { Plan } from './plan.ts';
@@ -32,7 +32,7 @@ export interface OrderReply {
 
 /** The order service's own code, or a copy with a mistake in it. */
 export interface OrderImplementation {
-  readonly Book: typeof Book;
+  readonly Book: typeof OrderBook;
   readonly OrderReplica: typeof OrderReplica;
 }
 
@@ -56,7 +56,7 @@ export class SimulatedReplica {
   readonly #plan: Plan;
   readonly #code: OrderImplementation;
   #log: ReplicatedLog | undefined;
-  #book: Book;
+  #book: OrderBook;
   /** The first violation by its purchase coordinator. */
   problem: string | undefined;
 
@@ -78,7 +78,7 @@ export class SimulatedReplica {
     return this.machine.up && !this.machine.paused ? this.#log : undefined;
   }
 
-  get book(): Book {
+  get book(): OrderBook {
     return this.#book;
   }
 
@@ -124,7 +124,7 @@ export class SimulatedReplica {
         const onBroken = (problem: string): void => {
           this.problem ??= `${name}: ${problem}`;
         };
-        const watch = new ReplicaWatch({ clock, book, log, onBroken });
+        const watch = new ReplicaChecker({ clock, book, log, onBroken });
         const catalog = new SimulatedCatalogClient(this.#simulation, host, name);
         replica = new this.#code.OrderReplica({ clock, catalog, log: watch.log, book });
         host.network.listen(
@@ -138,7 +138,7 @@ export class SimulatedReplica {
   }
 }
 
-function serveOrders(host: Host, log: ReplicatedLog, replica: OrderReplica, watch: ReplicaWatch): void {
+function serveOrders(host: Host, log: ReplicatedLog, replica: OrderReplica, watch: ReplicaChecker): void {
   serve<OrderServiceRequest, OrderReply>(host, orderPort, (question, reply) => {
     const tell = (answer: OrderResult | FindResult): void => {
       const { leader } = log.status();

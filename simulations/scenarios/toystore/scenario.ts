@@ -1,7 +1,7 @@
 import type { Scenario, Simulation, Subject } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
 import { quantityLeft } from '../../../systems/toystore/catalog/core/stock.ts';
-import type { Book } from '../../../systems/toystore/order/core/book.ts';
+import type { OrderBook } from '../../../systems/toystore/order/core/book.ts';
 import { SimulatedCatalog } from './catalog.ts';
 import { type Code, productionCode } from './code.ts';
 import { Customer } from './customer.ts';
@@ -131,7 +131,7 @@ class ToystoreSubject implements Subject {
   }
 }
 
-function bytesOf(book: Book): Buffer {
+function bytesOf(book: OrderBook): Buffer {
   const next = book.snapshot();
   const parts: Uint8Array[] = [];
   for (let part = next(); part !== undefined; part = next()) parts.push(part);

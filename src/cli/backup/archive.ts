@@ -15,7 +15,7 @@ import { entries, type ReadEntry } from 'tar';
 import * as z from 'zod';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { type Entry, entryOf, tarBytesOf, textEntry } from './entries.ts';
+import { type ArchiveEntry, archiveEntryOf, tarBytesOf, textEntry } from './entries.ts';
 
 const version = 1;
 const format = 'holdfast-backup';
@@ -32,22 +32,22 @@ const schema = z.object({
   stores: z.array(z.string().regex(/^\w[\w-]*$/)),
 });
 
-export type Manifest = z.infer<typeof schema>;
+export type BackupManifest = z.infer<typeof schema>;
 
-export interface Contents extends Manifest {
+export interface BackupContents extends BackupManifest {
   /** The major version of the PostgreSQL whose base backup is a store. */
   readonly postgresVersion: string | undefined;
 }
 
 /** Consumes the entries of one store. Their paths are relative to it. */
-export type StoreReader = (store: string, entries: AsyncIterable<Entry>) => Promise<void>;
+export type BackupStoreReader = (store: string, entries: AsyncIterable<ArchiveEntry>) => Promise<void>;
 
 export async function writeArchive(
   file: FileHandle,
-  manifest: Manifest,
-  entriesOf: (store: string) => AsyncIterable<Entry>,
+  manifest: BackupManifest,
+  entriesOf: (store: string) => AsyncIterable<ArchiveEntry>,
 ): Promise<void> {
-  async function* all(): AsyncIterable<Entry> {
+  async function* all(): AsyncIterable<ArchiveEntry> {
     const text = `${JSON.stringify({ format, version, ...manifest }, null, 2)}\n`;
     const checksums = { [manifestPath]: sha256(text) } as Record<string, string>;
     yield textEntry(manifestPath, text);
@@ -66,7 +66,7 @@ export async function writeArchive(
 }
 
 /** Reads the whole archive. Throws `invalid_argument` with a sentence about `name` unless it is intact. */
-export async function verifyArchive(file: FileHandle, name: string): Promise<Contents> {
+export async function verifyArchive(file: FileHandle, name: string): Promise<BackupContents> {
   let postgresVersion: string | undefined;
   try {
     const manifest = await readArchive(file, async (_, stored) => {
@@ -88,7 +88,7 @@ export async function verifyArchive(file: FileHandle, name: string): Promise<Con
 class Refusal extends Error {}
 
 /** Passes each store to `read`. It throws for damage only when it gets there, so verify the archive first. */
-export async function readArchive(file: FileHandle, read: StoreReader): Promise<Manifest> {
+export async function readArchive(file: FileHandle, read: BackupStoreReader): Promise<BackupManifest> {
   const { buffer: magic } = await file.read(Buffer.alloc(2), 0, 2, 0);
   if (magic.toString('hex') !== '1f8b') throw foreign();
 
@@ -103,9 +103,9 @@ export async function readArchive(file: FileHandle, read: StoreReader): Promise<
   const checksums = { [manifestPath]: sha256(text ?? '') } as Record<string, string>;
   next = (await reader.next()).value;
 
-  async function* storeEntries(prefix: string, hash: Hash): AsyncIterable<Entry> {
+  async function* storeEntries(prefix: string, hash: Hash): AsyncIterable<ArchiveEntry> {
     for (; next?.path.startsWith(prefix); next = (await reader.next()).value) {
-      const entry = entryOf(next, next.path.slice(prefix.length));
+      const entry = archiveEntryOf(next, next.path.slice(prefix.length));
       if (entry === undefined || !isInside(entry.path)) throw unsafe(next);
       yield hashed(entry, hash);
     }
@@ -129,7 +129,7 @@ export async function readArchive(file: FileHandle, read: StoreReader): Promise<
   return manifest;
 }
 
-function parseManifest(text: string | undefined): Manifest {
+function parseManifest(text: string | undefined): BackupManifest {
   const json: unknown = JSON.parse(text ?? 'null');
   const found = versioned.safeParse(json).data?.version;
   if (found === undefined) throw foreign();
@@ -154,7 +154,7 @@ const textOf = async (entry: ReadEntry | undefined, path: string): Promise<strin
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
-function hashed(entry: Entry, hash: Hash): Entry {
+function hashed(entry: ArchiveEntry, hash: Hash): ArchiveEntry {
   const { path, mode, size, body } = entry;
   hash.update(JSON.stringify([path, mode, body === undefined ? null : size]));
   async function* passed(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ComposeSite } from './compose-site.ts';
+import { ComposeDataLocation } from './compose-site.ts';
 
 it('finds outside databases in the config, in the Compose file and at the gateway', async () => {
   const [outside, inside] = ['postgres://u@db.example/x', 'postgres://u:p@postgres-1:5432/x'];
@@ -19,7 +19,7 @@ it('finds outside databases in the config, in the Compose file and at the gatewa
       deploy: { env: { DATABASE_URL: '{postgres}' } },
     },
   ];
-  const site = await ComposeSite.open(
+  const site = await ComposeDataLocation.open(
     { run: async () => JSON.stringify({ name: 'shop', services }) },
     specs,
   );
@@ -29,7 +29,7 @@ it('finds outside databases in the config, in the Compose file and at the gatewa
 it('refuses a backup of another major version of PostgreSQL', async () => {
   const config = JSON.stringify({ name: 'shop', services: { secrets: {}, 'postgres-1': {} } });
   const run = async (command) => (command === 'config' ? config : 'postgres (PostgreSQL) 17.6\n');
-  const site = await ComposeSite.open({ run }, []);
+  const site = await ComposeDataLocation.open({ run }, []);
   const plan = (postgresVersion) => site.planRestore({ stores: ['postgres-1'], postgresVersion });
   await expect(plan('15')).rejects.toThrow('The backup is of PostgreSQL 15, and the stack has 17.');
   await expect(plan('17')).resolves.toMatchObject({ hasData: false });

@@ -3,8 +3,8 @@ import { entries } from 'tar';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
 import type { DockerCompose } from '../compose/docker.ts';
-import type { Contents, StoreReader } from './archive.ts';
-import { type Entry, entryOf, tarBytesOf } from './entries.ts';
+import type { BackupContents, BackupStoreReader } from './archive.ts';
+import { type ArchiveEntry, archiveEntryOf, tarBytesOf } from './entries.ts';
 import type { BackupPlan, ProjectDataLocation, RestorePlan } from './site.ts';
 
 interface ComposeConfig {
@@ -46,7 +46,7 @@ const scripts = {
 };
 
 /** The volumes of the stack that `holdfast render compose` describes. */
-export class ComposeSite implements ProjectDataLocation {
+export class ComposeDataLocation implements ProjectDataLocation {
   readonly kind = 'compose';
   readonly name: string;
   readonly project: string;
@@ -59,8 +59,12 @@ export class ComposeSite implements ProjectDataLocation {
   readonly #stores: string[];
 
   /** `specs` supply the variables of the config, which are in the image and not in the Compose file. */
-  static async open(compose: DockerCompose, specs: readonly ProcessSpec[]): Promise<ComposeSite> {
-    return new ComposeSite(compose, JSON.parse(await compose.run('config', '--format', 'json')), specs);
+  static async open(compose: DockerCompose, specs: readonly ProcessSpec[]): Promise<ComposeDataLocation> {
+    return new ComposeDataLocation(
+      compose,
+      JSON.parse(await compose.run('config', '--format', 'json')),
+      specs,
+    );
   }
 
   private constructor(
@@ -130,7 +134,7 @@ export class ComposeSite implements ProjectDataLocation {
     };
   }
 
-  async planRestore({ stores, postgresVersion }: Contents): Promise<RestorePlan> {
+  async planRestore({ stores, postgresVersion }: BackupContents): Promise<RestorePlan> {
     const unknown = stores.filter((store) => !this.#stores.includes(store));
     if (unknown.length > 0) {
       const text = `The backup has data of ${unknown.join(', ')}, for which ${this.name} has no volume.`;
@@ -152,7 +156,7 @@ export class ComposeSite implements ProjectDataLocation {
   }
 
   /** Redis is cleared too, since a cache would hold newer data than the databases. */
-  async #replace(read: (reader: StoreReader) => Promise<unknown>): Promise<string> {
+  async #replace(read: (reader: BackupStoreReader) => Promise<unknown>): Promise<string> {
     await this.#compose.run('down');
     await this.#run(secrets, `touch ${marker} && ${scripts.clearVolume}`);
     for (const container of [...this.#stateful, ...this.#containers.filter(isRedis)]) {
@@ -173,13 +177,13 @@ export class ComposeSite implements ProjectDataLocation {
     return 'The stack is starting.';
   }
 
-  async *#copy(store: string): AsyncIterable<Entry> {
+  async *#copy(store: string): AsyncIterable<ArchiveEntry> {
     const script = store === postgres ? scripts.copyPostgres : scripts.copyVolume;
     const { stdin, stdout, done } = this.#compose.start(oneOff(store, script));
     stdin.end();
     try {
       for await (const found of entries(stdout.iterator({ destroyOnReturn: false }), { strict: true })) {
-        const entry = entryOf(found, found.path.replace(/^\.\//, ''));
+        const entry = archiveEntryOf(found, found.path.replace(/^\.\//, ''));
         if (entry === undefined && found.type !== 'FIFO') {
           throw new HoldfastError(
             'failed_precondition',

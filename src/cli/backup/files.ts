@@ -1,10 +1,10 @@
 import { createReadStream } from 'node:fs';
 import { mkdir, open, readdir, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Entry } from './entries.ts';
+import type { ArchiveEntry } from './entries.ts';
 
 /** Lists these paths of a folder and all below them. Links are followed; sockets and pipes left out. */
-export async function* readTree(folder: string, paths: readonly string[]): AsyncIterable<Entry> {
+export async function* readTree(folder: string, paths: readonly string[]): AsyncIterable<ArchiveEntry> {
   for (const path of paths) {
     const file = join(folder, path);
     const stats = await stat(file);
@@ -22,7 +22,7 @@ async function* contentOf(file: string): AsyncIterable<Uint8Array> {
 }
 
 /** Writes entries into a new folder. They are on the disk when it resolves. */
-export async function writeTree(folder: string, entries: AsyncIterable<Entry>): Promise<void> {
+export async function writeTree(folder: string, entries: AsyncIterable<ArchiveEntry>): Promise<void> {
   const folders = new Set([folder]);
   await mkdir(folder, { recursive: true });
   for await (const { path, mode, body } of entries) {

@@ -5,16 +5,16 @@ import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { must } from '../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { GuardArguments, GuardReport, PauseCommands } from './pause.ts';
+import type { PauseCommands, PauseProcessArguments, PauseProcessReport } from './pause.ts';
 
-const order = JSON.parse(must(process.argv[2], 'an order')) as GuardArguments;
+const order = JSON.parse(must(process.argv[2], 'an order')) as PauseProcessArguments;
 // Signals are ignored, because a service manager signals every process of a job, and this one must still
 // restart the services.
 for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => {});
 const gone = process.connected ? once(process, 'disconnect') : Promise.resolve();
 
 /** Sends a report, and waits until the backup responds or ends. */
-async function report(problem: GuardReport['problem']): Promise<void> {
+async function report(problem: PauseProcessReport['problem']): Promise<void> {
   if (process.connected) process.send?.({ problem }, () => {});
   await Promise.race([once(process, 'message'), gone]);
 }

@@ -4,23 +4,23 @@ import { loadProject } from '../commands/project.ts';
 import { DockerCompose } from '../compose/docker.ts';
 import type { Invocation } from '../invocation.ts';
 import { findWorkspace } from '../workspace.ts';
-import { ComposeSite } from './compose-site.ts';
+import { ComposeDataLocation } from './compose-site.ts';
 import type { ProjectDataLocation } from './site.ts';
-import { UpSite } from './up-site.ts';
+import { UpDataLocation } from './up-site.ts';
 
 /**
  * Returns the data location that the options select. If the config is invalid, prints the problems and
  * returns undefined.
  */
-export async function openSite(invocation: Invocation): Promise<ProjectDataLocation | undefined> {
+export async function openDataLocation(invocation: Invocation): Promise<ProjectDataLocation | undefined> {
   const { options, folder, environment } = invocation;
   if (options.compose) {
     const { configFile } = findWorkspace(options, folder);
     const compose = new DockerCompose(configFile ? dirname(configFile) : folder, environment);
     // The stack runs the config in its image, so a missing or broken one here must not prevent a backup.
     const loaded = configFile ? await loadTopology(configFile, { from: folder }) : undefined;
-    return ComposeSite.open(compose, loaded?.ok ? loaded.topology.processes : []);
+    return ComposeDataLocation.open(compose, loaded?.ok ? loaded.topology.processes : []);
   }
   const project = await loadProject(invocation);
-  return project && new UpSite(project, environment);
+  return project && new UpDataLocation(project, environment);
 }

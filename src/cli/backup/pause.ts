@@ -15,12 +15,12 @@ export interface PauseCommands {
  * The argument of the process that stops and restarts the services. It deletes `draft` if that file remains
  * after the backup.
  */
-export interface GuardArguments extends PauseCommands {
+export interface PauseProcessArguments extends PauseCommands {
   readonly draft: string;
 }
 
 /** What the guard sends after the `stop` commands, and again after the `start` commands. */
-export interface GuardReport {
+export interface PauseProcessReport {
   readonly problem?: string | undefined;
 }
 
@@ -30,7 +30,7 @@ export interface GuardReport {
  * if any.
  */
 export async function whilePaused(
-  order: GuardArguments,
+  order: PauseProcessArguments,
   work: () => Promise<void>,
 ): Promise<string | undefined> {
   const guard = fork(new URL('./main.ts', import.meta.url), [JSON.stringify(order)], {
@@ -38,10 +38,11 @@ export async function whilePaused(
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
     execArgv: [],
   });
-  const lost: GuardReport = { problem: 'the process that stops and starts the services has died.' };
+  const lost: PauseProcessReport = { problem: 'the process that stops and starts the services has died.' };
   const gone = once(guard, 'disconnect').then(() => [lost]);
-  const report = async (): Promise<GuardReport> => (await Promise.race([once(guard, 'message'), gone]))[0];
-  let started: GuardReport;
+  const report = async (): Promise<PauseProcessReport> =>
+    (await Promise.race([once(guard, 'message'), gone]))[0];
+  let started: PauseProcessReport;
   try {
     const { problem } = await report();
     if (problem) throw new HoldfastError('unavailable', `The services could not be stopped: ${problem}`);

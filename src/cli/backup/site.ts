@@ -1,10 +1,10 @@
 import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
-import type { Contents, Manifest, StoreReader } from './archive.ts';
-import type { Entry } from './entries.ts';
+import type { BackupContents, BackupManifest, BackupStoreReader } from './archive.ts';
+import type { ArchiveEntry } from './entries.ts';
 import type { PauseCommands } from './pause.ts';
 
 /** Where a project's data is: the data folder of `up`, or the volumes of a Compose stack. */
-export interface ProjectDataLocation extends Pick<Manifest, 'kind' | 'project' | 'services'> {
+export interface ProjectDataLocation extends Pick<BackupManifest, 'kind' | 'project' | 'services'> {
   /** The name of this location in messages. */
   readonly name: string;
   /** The services whose database is known to be outside this location. */
@@ -12,14 +12,14 @@ export interface ProjectDataLocation extends Pick<Manifest, 'kind' | 'project' |
   /** Throws a `HoldfastError` if it cannot be backed up now. It stops nothing. */
   planBackup(): Promise<BackupPlan>;
   /** Throws a `HoldfastError` if these stores cannot be restored here now. It deletes nothing. */
-  planRestore(contents: Contents): Promise<RestorePlan>;
+  planRestore(contents: BackupContents): Promise<RestorePlan>;
 }
 
 export interface BackupPlan {
   readonly stores: string[];
   /** What must be stopped so that all stores are copied in one state. */
   readonly pause: PauseCommands;
-  entriesOf(store: string): AsyncIterable<Entry>;
+  entriesOf(store: string): AsyncIterable<ArchiveEntry>;
   /**
    * Returns undefined if a process that writes data is running. Otherwise returns a fingerprint, which
    * changes if one has run.
@@ -30,7 +30,7 @@ export interface BackupPlan {
 export interface RestorePlan {
   readonly hasData: boolean;
   /** Replaces all data with the stores that `read` supplies, and resolves to a line for the user. */
-  replace(read: (reader: StoreReader) => Promise<unknown>): Promise<string>;
+  replace(read: (reader: BackupStoreReader) => Promise<unknown>): Promise<string>;
 }
 
 /** Returns the processes that may have a database: services, and a gateway that coordinates transactions. */

@@ -18,16 +18,16 @@ import { fillVariables } from '../../operations/topology/index.ts';
 import { notRunningText } from '../commands/not-running.ts';
 import type { Project } from '../commands/project.ts';
 import { limits } from '../limits.ts';
-import { type ControlClient, findRunning } from '../up/driver/control-client.ts';
-import { makeDataFolder, refuseHalfRestored, restoreMarkerOf } from '../up/driver/data-folder.ts';
+import { type ControlClient, findRunningSupervisor } from '../up/driver/control-client.ts';
+import { makeDataFolder, refuseIncompleteRestore, restoreMarkerOf } from '../up/driver/data-folder.ts';
 import { processInfoOf } from '../up/driver/processes.ts';
 import { claimFolder, releaseFolder } from '../up/driver/run-file.ts';
-import type { Contents, StoreReader } from './archive.ts';
+import type { BackupContents, BackupStoreReader } from './archive.ts';
 import { readTree, syncFolder, writeTree } from './files.ts';
 import { type BackupPlan, databaseUsersOf, type ProjectDataLocation, type RestorePlan } from './site.ts';
 
 /** The folders in the data folder that a backup holds. */
-export const upStores = ['data', 'engines'];
+export const backedUpFolders = ['data', 'engines'];
 
 /** bin.mjs is not compiled, so it is in `src` in the published package too. */
 const bin = fileURLToPath(new URL('../../../src/cli/bin.mjs', import.meta.url));
@@ -39,7 +39,7 @@ const staging = '.restored';
 const isCache = (store: string, name: string): boolean => store === 'engines' && /^redis-\d$/.test(name);
 
 /** The data folder of `holdfast up`. */
-export class UpSite implements ProjectDataLocation {
+export class UpDataLocation implements ProjectDataLocation {
   readonly kind = 'up';
   readonly name: string;
   readonly project: string | null;
@@ -78,8 +78,8 @@ export class UpSite implements ProjectDataLocation {
   }
 
   async planBackup(): Promise<BackupPlan> {
-    refuseHalfRestored(this.#folder);
-    const stores = upStores.filter((store) => this.#namesIn(store).length > 0);
+    refuseIncompleteRestore(this.#folder);
+    const stores = backedUpFolders.filter((store) => this.#namesIn(store).length > 0);
     if (stores.length === 0) {
       const names = this.elsewhere.join(', ');
       const why = names && ` The databases of ${names} are kept elsewhere.`;
@@ -121,15 +121,15 @@ export class UpSite implements ProjectDataLocation {
     };
   }
 
-  async planRestore({ stores }: Contents): Promise<RestorePlan> {
-    const unknown = stores.find((store) => !upStores.includes(store));
+  async planRestore({ stores }: BackupContents): Promise<RestorePlan> {
+    const unknown = stores.find((store) => !backedUpFolders.includes(store));
     if (unknown !== undefined) {
       throw new HoldfastError(
         'invalid_argument',
         `The backup has a store ${unknown}, which up does not use.`,
       );
     }
-    const paths = upStores.flatMap((store) =>
+    const paths = backedUpFolders.flatMap((store) =>
       this.#namesIn(store).map((name) => join(this.#folder, store, name)),
     );
     const mounted = paths.find((path) => lstatSync(path).dev !== statSync(dirname(path)).dev);
@@ -146,7 +146,7 @@ export class UpSite implements ProjectDataLocation {
       );
     }
     return {
-      hasData: upStores.some((store) => this.#namesIn(store).length > 0),
+      hasData: backedUpFolders.some((store) => this.#namesIn(store).length > 0),
       replace: async (read) => {
         await this.#replace(read);
         return `Start it with: npx holdfast up${stores.includes('engines') ? ' --engines' : ''}`;
@@ -155,11 +155,11 @@ export class UpSite implements ProjectDataLocation {
   }
 
   /** The old data goes only when all of the new data is on the disk. */
-  async #replace(read: (reader: StoreReader) => Promise<unknown>): Promise<void> {
+  async #replace(read: (reader: BackupStoreReader) => Promise<unknown>): Promise<void> {
     const stagedOf = (store: string): string => join(this.#folder, store, staging);
     const remove = (path: string): void => rmSync(path, { recursive: true, force: true });
     try {
-      for (const store of upStores) {
+      for (const store of backedUpFolders) {
         mkdirSync(join(this.#folder, store), { recursive: true });
         remove(stagedOf(store));
         mkdirSync(stagedOf(store), { mode: 0o700 });
@@ -167,7 +167,7 @@ export class UpSite implements ProjectDataLocation {
       await read((store, entries) => writeTree(stagedOf(store), entries));
       writeFileSync(restoreMarkerOf(this.#folder), '');
       await syncFolder(this.#folder);
-      for (const store of upStores) {
+      for (const store of backedUpFolders) {
         const from = stagedOf(store);
         const to = join(this.#folder, store);
         for (const name of this.#namesIn(store)) remove(join(to, name));
@@ -178,7 +178,7 @@ export class UpSite implements ProjectDataLocation {
       rmSync(restoreMarkerOf(this.#folder));
       await syncFolder(this.#folder);
     } finally {
-      for (const store of upStores) remove(stagedOf(store));
+      for (const store of backedUpFolders) remove(stagedOf(store));
     }
   }
 
@@ -193,7 +193,7 @@ export class UpSite implements ProjectDataLocation {
    * none can start.
    */
   async #findOrClaim(): Promise<ControlClient | undefined> {
-    const found = await findRunning(this.#folder);
+    const found = await findRunningSupervisor(this.#folder);
     if (found.kind === 'running') return found.client;
     if (found.kind === 'locked') {
       throw new HoldfastError('failed_precondition', notRunningText(found, this.#folder));

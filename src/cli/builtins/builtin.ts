@@ -1,7 +1,7 @@
 import type { RunCommand } from '../invocation.ts';
 
 /** A built-in command. Each is loaded on demand, so that help loads none. */
-export interface Builtin {
+export interface BuiltinCommand {
   readonly name: string;
   /** Arguments in commander's notation. */
   readonly args?: string;

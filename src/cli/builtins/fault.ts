@@ -1,20 +1,24 @@
-import type { Action } from '../../operations/control/index.ts';
-import type { Builtin } from './builtin.ts';
+import type { ProcessAction } from '../../operations/control/index.ts';
+import type { BuiltinCommand } from './builtin.ts';
 
 const testing = 'Put it to the test:';
 const acting = 'Act on services or instances (echo-a is all of its instances, echo-a-1 is one):';
 
-const action = (name: Action, summary: string, examples: Builtin['examples']): Builtin => ({
+const action = (
+  name: ProcessAction,
+  summary: string,
+  examples: BuiltinCommand['examples'],
+): BuiltinCommand => ({
   name,
   args: '<name...>',
   summary,
   group: acting,
   examples,
-  load: async () => (await import('../commands/act.ts')).act.bind(undefined, name),
+  load: async () => (await import('../commands/act.ts')).runProcessAction.bind(undefined, name),
 });
 
 /** The commands that inject faults and act on instances. */
-export const faultCommands: readonly Builtin[] = [
+export const faultCommands: readonly BuiltinCommand[] = [
   {
     name: 'simulate',
     args: '[scenario]',

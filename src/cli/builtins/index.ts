@@ -1,8 +1,12 @@
-import type { Builtin } from './builtin.ts';
+import type { BuiltinCommand } from './builtin.ts';
 import { faultCommands } from './fault.ts';
 import { inspectionCommands } from './inspection.ts';
 import { projectCommands } from './project.ts';
 
-export type { Builtin };
+export type { BuiltinCommand };
 
-export const builtins: readonly Builtin[] = [...projectCommands, ...inspectionCommands, ...faultCommands];
+export const builtinCommands: readonly BuiltinCommand[] = [
+  ...projectCommands,
+  ...inspectionCommands,
+  ...faultCommands,
+];

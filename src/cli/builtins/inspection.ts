@@ -1,9 +1,9 @@
-import type { Builtin } from './builtin.ts';
+import type { BuiltinCommand } from './builtin.ts';
 
 const looking = 'Look at it:';
 
 /** The commands that show the state of running services. */
-export const inspectionCommands: readonly Builtin[] = [
+export const inspectionCommands: readonly BuiltinCommand[] = [
   {
     name: 'ps',
     summary: 'list the processes with their ports and state',

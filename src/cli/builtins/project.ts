@@ -1,12 +1,12 @@
 import { builtInBugs } from '../../foundation/host/index.ts';
-import type { Builtin } from './builtin.ts';
+import type { BuiltinCommand } from './builtin.ts';
 
 const developing = 'Develop:';
 const running = 'Run a topology:';
 const deploying = 'Deploy it:';
 
 /** The commands that create, run and deploy a project. */
-export const projectCommands: readonly Builtin[] = [
+export const projectCommands: readonly BuiltinCommand[] = [
   {
     name: 'init',
     args: '[folder]',

@@ -5,11 +5,11 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { verifyArchive, writeArchive } from '../backup/archive.ts';
 import { syncFolder } from '../backup/files.ts';
-import { openSite } from '../backup/open-site.ts';
+import { openDataLocation } from '../backup/open-site.ts';
 import { whilePaused } from '../backup/pause.ts';
 import type { ProjectDataLocation } from '../backup/site.ts';
-import { upStores } from '../backup/up-site.ts';
-import { exitCodes, failure, type Invocation, type RunCommand } from '../invocation.ts';
+import { backedUpFolders } from '../backup/up-site.ts';
+import { commandError, exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
 
 /** `holdfast backup <file>` */
 export const run: RunCommand = async (invocation) => {
@@ -18,7 +18,7 @@ export const run: RunCommand = async (invocation) => {
   const file = resolve(folder, name);
   try {
     checkDestination(file, invocation);
-    const site = await openSite(invocation);
+    const site = await openDataLocation(invocation);
     if (site === undefined) return exitCodes.failed;
     const problem = await backUp(site, file);
     const size = `${(statSync(file).size / 2 ** 20).toFixed(1)} MiB`;
@@ -35,17 +35,17 @@ export const run: RunCommand = async (invocation) => {
 };
 
 function checkDestination(file: string, { options, dataFolder }: Invocation): void {
-  if (upStores.some((store) => `${file}${sep}`.startsWith(join(dataFolder, store, sep)))) {
-    throw failure(`${file} is inside the data that it would hold: choose another folder.`);
+  if (backedUpFolders.some((store) => `${file}${sep}`.startsWith(join(dataFolder, store, sep)))) {
+    throw commandError(`${file} is inside the data that it would hold: choose another folder.`);
   }
   if (!statSync(dirname(file), { throwIfNoEntry: false })?.isDirectory()) {
-    throw failure(`There is no folder ${dirname(file)}.`);
+    throw commandError(`There is no folder ${dirname(file)}.`);
   }
   const existing = statSync(file, { throwIfNoEntry: false });
   if (existing?.isFile() === false)
-    throw failure(`${file} is not a regular file: give the archive a name.`);
+    throw commandError(`${file} is not a regular file: give the archive a name.`);
   if (existing && !options.yes)
-    throw failure(`${file} exists: choose another name, or replace it with --yes.`);
+    throw commandError(`${file} exists: choose another name, or replace it with --yes.`);
 }
 
 /** Resolves to what went wrong when the services were started again, if anything. */

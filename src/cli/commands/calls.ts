@@ -1,6 +1,6 @@
 import { isRunning, type ProcessRow } from '../../operations/control/index.ts';
-import { failure, type RunCommand, UsageError } from '../invocation.ts';
-import { plural, suggestion } from '../terminal/text.ts';
+import { commandError, type RunCommand, UsageError } from '../invocation.ts';
+import { plural, suggestName } from '../terminal/text.ts';
 import { upstreamLines } from '../terminal/upstream-table.ts';
 import { findCluster } from './cluster.ts';
 import { explainUpstreams, listRegistrations } from './explained.ts';
@@ -40,15 +40,19 @@ async function noCallersError(
   const isKnown = services.includes(service);
   // An instance that was started manually is not in the process list of `up`.
   const places = isKnown ? '' : (await listRegistrations(service, processes, key)).join(', ');
-  const hint = suggestion(service, services);
+  const hint = suggestName(service, services);
   if (silent > 0) {
     const who = plural(silent, 'process does', 'processes do');
     const missing = isKnown || places ? '' : `\nThere is no service ${service} here.${hint}`;
-    return failure(`Cannot determine whether anything calls ${service}: ${who} not respond.${missing}`);
+    return commandError(
+      `Cannot determine whether anything calls ${service}: ${who} not respond.${missing}`,
+    );
   }
-  if (isKnown) return failure(`No running process calls ${service}.`);
+  if (isKnown) return commandError(`No running process calls ${service}.`);
   if (!places) return new UsageError(`There is no service ${service}, and no caller.${hint}`);
-  return failure(`${service} is registered at ${places}, but no process that holdfast up runs calls it.`);
+  return commandError(
+    `${service} is registered at ${places}, but no process that holdfast up runs calls it.`,
+  );
 }
 
 /** Resolves the name of a service or an instance to its service. */

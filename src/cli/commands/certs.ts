@@ -5,8 +5,13 @@ import { join, resolve } from 'node:path';
 import { describeError } from '../../foundation/std/index.ts';
 import { describeCertificate, identityHost } from '../../foundation/tls/index.ts';
 import { issueCertificate } from '../../foundation/tls/issue/index.ts';
-import { caDays, dayMs, memberHosts, openAuthority } from '../certificates.ts';
-import { failure, type RunCommand, UsageError } from '../invocation.ts';
+import {
+  caLifetimeDays,
+  clusterCertificateHosts,
+  dayMs,
+  openCertificateAuthority,
+} from '../certificates.ts';
+import { commandError, type RunCommand, UsageError } from '../invocation.ts';
 import { replaceFile } from '../replace-file.ts';
 import { displayPath } from '../workspace.ts';
 
@@ -23,7 +28,7 @@ export const run: RunCommand = async ({ args, options, folder, dataFolder, out }
 
   const home = resolve(folder, options.out ?? join(dataFolder, 'tls'));
   try {
-    const issuer = openAuthority(home);
+    const issuer = openCertificateAuthority(home);
     const caEndMs = new X509Certificate(issuer.cert).validToDate.getTime();
     const notAfter = new Date(Math.min(Date.now() + days * dayMs, caEndMs));
 
@@ -32,7 +37,7 @@ export const run: RunCommand = async ({ args, options, folder, dataFolder, out }
       const isRenewal = existsSync(file('tls.crt'));
       const kept = hosts ?? (isRenewal ? hostsOf(file('tls.crt')) : []);
       const identity = commonName === sharedName ? [] : [identityHost(commonName)];
-      const all = [...new Set([...memberHosts, ...identity, ...kept])];
+      const all = [...new Set([...clusterCertificateHosts, ...identity, ...kept])];
       const { cert, key } = issueCertificate({ commonName, hosts: all, notAfter, issuer });
       mkdirSync(file(''), { recursive: true });
       // An existing bundle may trust a second CA during a rotation.
@@ -52,7 +57,9 @@ export const run: RunCommand = async ({ args, options, folder, dataFolder, out }
       out.exact(`  HOLDFAST_TLS_${variable}=${join(home, names[0] ?? '', file)}`);
     }
   } catch (error) {
-    throw failure(`Cannot issue certificates in ${displayPath(home, folder)}: ${describeError(error)}`);
+    throw commandError(
+      `Cannot issue certificates in ${displayPath(home, folder)}: ${describeError(error)}`,
+    );
   }
 };
 
@@ -69,7 +76,8 @@ function usageProblem(
   const host = hosts.find((each) => !isHost(each));
   if (host !== undefined) return `--hosts must be DNS names or IP addresses, not "${host}".`;
   if (hosts.length > 40) return '--hosts takes at most 40 names.';
-  if (!(days > 0 && days <= caDays)) return `--days must be a number above 0, up to ${caDays}.`;
+  if (!(days > 0 && days <= caLifetimeDays))
+    return `--days must be a number above 0, up to ${caLifetimeDays}.`;
   return undefined;
 }
 

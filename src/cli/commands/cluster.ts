@@ -1,11 +1,15 @@
 import { clusterTls, secureConnectionsTo } from '../../foundation/tls/index.ts';
-import { type ClusterPlace, type ProcessRow, registeredProcesses } from '../../operations/control/index.ts';
-import { failure, type Invocation } from '../invocation.ts';
-import { findRunning } from '../up/driver/control-client.ts';
+import {
+  type ClusterAddresses,
+  type ProcessRow,
+  registeredProcesses,
+} from '../../operations/control/index.ts';
+import { commandError, type Invocation } from '../invocation.ts';
+import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
 import { notRunningText } from './not-running.ts';
 
-export interface Cluster {
+export interface RunningCluster {
   readonly processes: readonly ProcessRow[];
   /** The cluster key; empty if there is none. */
   readonly key: string;
@@ -15,24 +19,24 @@ export interface Cluster {
  * Finds the running processes: through the `holdfast up` of the data folder, or else through the registry
  * that `HOLDFAST_REGISTRY` names. `HOLDFAST_SERVE` overrides both. Throws if none responds.
  */
-export async function findCluster({ dataFolder, environment }: Invocation): Promise<Cluster> {
+export async function findCluster({ dataFolder, environment }: Invocation): Promise<RunningCluster> {
   const served = environment.HOLDFAST_SERVE ? await deploymentFromEnvironment(environment) : undefined;
   if (served !== undefined) return { processes: await registeredProcesses(served), key: served.key };
 
-  const found = await findRunning(dataFolder);
+  const found = await findRunningSupervisor(dataFolder);
   if (found.kind === 'running') {
     const key = environment.CLUSTER_KEY || readClusterKey(dataFolder) || '';
     return { processes: found.list.processes, key };
   }
   const place = await deploymentFromEnvironment(environment);
-  if (place === undefined) throw failure(notRunningText(found, dataFolder));
+  if (place === undefined) throw commandError(notRunningText(found, dataFolder));
   return { processes: await registeredProcesses(place), key: place.key };
 }
 
 /** The deployment that the environment names, if any. Rejects with `invalid_argument` for a bad variable. */
 export async function deploymentFromEnvironment(
   environment: NodeJS.ProcessEnv,
-): Promise<ClusterPlace | undefined> {
+): Promise<ClusterAddresses | undefined> {
   const served = environment.HOLDFAST_SERVE?.trim() || undefined;
   if (served === undefined && !environment.HOLDFAST_REGISTRY?.trim()) return undefined;
 

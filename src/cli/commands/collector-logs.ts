@@ -1,8 +1,8 @@
 import { EventSourceParserStream } from 'eventsource-parser/stream';
 import { describeError, keyHeader } from '../../foundation/std/index.ts';
-import { failureOf, type WireError } from '../../operations/control/index.ts';
+import { errorFromWire, type WireError } from '../../operations/control/index.ts';
 import { didYouMean } from '../../operations/topology/index.ts';
-import { failure, type Invocation, UsageError } from '../invocation.ts';
+import { commandError, type Invocation, UsageError } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import type { LogLine } from './log-reader.ts';
 
@@ -40,7 +40,7 @@ export async function showCollectorLogs(
     const url = new URL(`/v1/${path}?${new URLSearchParams({ ...parameters })}`, collector);
     const signal = isEndless ? null : AbortSignal.timeout(limits.collectorTimeoutMs);
     const response = await fetch(url, { headers: { [keyHeader]: environment.CLUSTER_KEY ?? '' }, signal });
-    if (!response.ok) throw failureOf((await response.json()) as WireError);
+    if (!response.ok) throw errorFromWire((await response.json()) as WireError);
     return response;
   };
 
@@ -82,7 +82,9 @@ export async function showCollectorLogs(
     throw new Error('It closed the connection.');
   } catch (error) {
     if (error instanceof UsageError) throw error;
-    throw failure(`The logs cannot be read from the collector at ${collector}: ${describeError(error)}`);
+    throw commandError(
+      `The logs cannot be read from the collector at ${collector}: ${describeError(error)}`,
+    );
   }
 }
 

@@ -1,19 +1,19 @@
 import { consoleTokenOf } from '../../operations/control/index.ts';
-import { failure, type RunCommand } from '../invocation.ts';
-import { findRunning } from '../up/driver/control-client.ts';
+import { commandError, type RunCommand } from '../invocation.ts';
+import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { deploymentFromEnvironment } from './cluster.ts';
 import { notRunningText } from './not-running.ts';
 
 /** `holdfast console`: prints only the URL, so that `xdg-open $(npx holdfast console)` works. */
 export const run: RunCommand = async ({ dataFolder, environment, out }) => {
-  const found = await findRunning(dataFolder);
+  const found = await findRunningSupervisor(dataFolder);
   if (found.kind === 'running') {
     const url = found.list.console;
-    if (url === null) throw failure('This topology has no console: its config says `console: false`.');
+    if (url === null) throw commandError('This topology has no console: its config says `console: false`.');
     out.line(url);
   } else {
     const { key } = (await deploymentFromEnvironment(environment)) ?? {};
-    if (!key) throw failure(notRunningText(found, dataFolder));
+    if (!key) throw commandError(notRunningText(found, dataFolder));
     // In the console's container, PORT is also the port that is published or forwarded.
     const token = environment.CONSOLE_TOKEN || consoleTokenOf(key);
     out.line(`http://localhost:${environment.PORT || 8600}/?token=${token}`);

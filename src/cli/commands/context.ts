@@ -1,9 +1,9 @@
 import { HoldfastError, must } from '../../foundation/std/index.ts';
-import { type ProcessRow, urlOf } from '../../operations/control/index.ts';
+import { type ProcessRow, processUrlOf } from '../../operations/control/index.ts';
 import type { CommandContext, Topology } from '../../operations/topology/index.ts';
 import type { Invocation } from '../invocation.ts';
-import { Progress } from '../terminal/progress.ts';
-import { findRunning, type SupervisorLookup } from '../up/driver/control-client.ts';
+import { ProgressBar } from '../terminal/progress.ts';
+import { findRunningSupervisor, type SupervisorLookup } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
 
 /**
@@ -17,15 +17,15 @@ export async function commandContext(
 ): Promise<{
   readonly context: CommandContext;
   readonly found: SupervisorLookup;
-  readonly progress: Progress;
+  readonly progress: ProgressBar;
 }> {
-  const found = await findRunning(dataFolder);
+  const found = await findRunningSupervisor(dataFolder);
   const running = found.kind === 'running' ? found.list.processes : undefined;
   const live = running?.filter(({ pid }) => pid !== null) ?? topology.processes;
   const placesOf = (service: string): readonly string[] => {
     const registered = deployed.filter((each) => each.service === service && each.state === 'ready');
-    if (registered.length > 0) return registered.map(urlOf);
-    return live.filter((each) => each.service === service && each.port !== 0).map(urlOf);
+    if (registered.length > 0) return registered.map(processUrlOf);
+    return live.filter((each) => each.service === service && each.port !== 0).map(processUrlOf);
   };
   const addressesOf = (service: string): readonly string[] => {
     const places = placesOf(service);
@@ -36,7 +36,7 @@ export async function commandContext(
     const start = running === undefined ? 'up' : `start ${service}`;
     throw new HoldfastError('unavailable', `${service} does not run. Start it with: npx holdfast ${start}`);
   };
-  const progress = new Progress(err);
+  const progress = new ProgressBar(err);
   const context: CommandContext = {
     args,
     addressOf: (service) => must(addressesOf(service)[0], 'an address'),
@@ -44,7 +44,7 @@ export async function commandContext(
     instancesOf: (service) =>
       (running ?? [])
         .filter((each) => each.service === service && each.pid !== null)
-        .map((row) => ({ name: row.instance, address: urlOf(row) })),
+        .map((row) => ({ name: row.instance, address: processUrlOf(row) })),
     registries: placesOf('registry'),
     clusterKey: environment.CLUSTER_KEY || readClusterKey(dataFolder),
     dataFolder,

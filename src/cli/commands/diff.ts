@@ -1,14 +1,19 @@
 import { describeError } from '../../foundation/std/index.ts';
-import { type Change, checkOut, compareReleases, readRelease } from '../../operations/releases/index.ts';
-import { exitCodes, failure, type Invocation, type RunCommand } from '../invocation.ts';
-import { interruptible } from '../up/driver/signals.ts';
+import {
+  checkOutRelease,
+  compareReleases,
+  type ReleaseChange,
+  readRelease,
+} from '../../operations/releases/index.ts';
+import { commandError, exitCodes, type Invocation, type RunCommand } from '../invocation.ts';
+import { runInterruptibly } from '../up/driver/signals.ts';
 import { requireProject } from './project.ts';
 
 /** `holdfast diff <old>`, which needs only the config. */
 export const run: RunCommand = async (invocation) => {
   const { options, out, err, environment } = invocation;
   const { configFile } = await requireProject(invocation);
-  const all = await interruptible(environment, () => findChanges(invocation, configFile));
+  const all = await runInterruptibly(environment, () => findChanges(invocation, configFile));
 
   const acceptedIds = options.accept?.match(/[^,\s]+/g) ?? ([] as string[]);
   const changes = all.filter(({ id }) => !acceptedIds.includes(id));
@@ -27,13 +32,13 @@ export const run: RunCommand = async (invocation) => {
 async function findChanges(
   { args: [old = ''], folder, environment, err }: Invocation,
   configFile: string,
-): Promise<Change[]> {
+): Promise<ReleaseChange[]> {
   const read = (file: string, which: string): ReturnType<typeof readRelease> =>
     readRelease(file, environment).catch((error: unknown) => {
-      throw failure(`The ${which} release cannot be loaded. ${describeError(error)}`);
+      throw commandError(`The ${which} release cannot be loaded. ${describeError(error)}`);
     });
 
-  const older = checkOut(old, folder, configFile);
+  const older = checkOutRelease(old, folder, configFile);
   if (older.warning !== undefined) err.line(`Warning: ${older.warning}`);
   const before = await read(older.configFile, 'old').finally(older.remove);
   return compareReleases(before, await read(configFile, 'new'));
@@ -41,7 +46,7 @@ async function findChanges(
 
 function showChanges(
   { args: [old], out }: Invocation,
-  changes: readonly Change[],
+  changes: readonly ReleaseChange[],
   acceptedCount: number,
 ): void {
   const breaking = changes.filter(({ severity }) => severity === 'breaking');

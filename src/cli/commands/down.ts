@@ -1,16 +1,16 @@
 import { setTimeout } from 'node:timers/promises';
-import { failure, type RunCommand } from '../invocation.ts';
+import { commandError, type RunCommand } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { stoppedText } from '../up/core/describe.ts';
-import { findRunning } from '../up/driver/control-client.ts';
+import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { isAlive } from '../up/driver/run-file.ts';
 import { notRunningText } from './not-running.ts';
 
 export const run: RunCommand = async ({ dataFolder, out }) => {
-  const found = await findRunning(dataFolder);
+  const found = await findRunningSupervisor(dataFolder);
   // Nothing is running, so there is nothing to stop.
   if (found.kind === 'nothing' || found.kind === 'dead') return out.line('Nothing runs here.');
-  if (found.kind !== 'running') throw failure(notRunningText(found, dataFolder));
+  if (found.kind !== 'running') throw commandError(notRunningText(found, dataFolder));
   // There is no response if `up` exits first, or was signalled to stop at once.
   const done = await found.client.down().catch(() => undefined);
   // `up` itself ends a moment after its last process.

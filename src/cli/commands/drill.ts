@@ -3,16 +3,22 @@ import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import type { DrillEvent, DrillReport } from '../../operations/control/index.ts';
 import type { CommandContext, Topology } from '../../operations/topology/index.ts';
 import { DockerCompose } from '../compose/docker.ts';
-import { clientsVariable } from '../drill/compose/wire.ts';
+import { drillClientsVariable } from '../drill/compose/wire.ts';
 import { limits } from '../drill/limits.ts';
-import { chooseDrills, type PlannedDrill, planAll, readCut, running } from '../drill/plan.ts';
+import {
+  chooseDrills,
+  type PlannedDrill,
+  parseCutOption,
+  planAllDrills,
+  runnableDrills,
+} from '../drill/plan.ts';
 import { writeReport } from '../drill/report.ts';
 import { type DrillEnd, runDrill } from '../drill/run.ts';
 import type { DrillControl, DrilledProcess } from '../drill/target.ts';
 import { verdictLines } from '../drill/verdict.ts';
-import { exitCodes, failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import { commandError, exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
 import { plainTable } from '../terminal/table.ts';
-import { interruptible } from '../up/driver/signals.ts';
+import { runInterruptibly } from '../up/driver/signals.ts';
 import { displayPath } from '../workspace.ts';
 import { commandContext } from './context.ts';
 import { notRunningText, requireUp } from './not-running.ts';
@@ -33,8 +39,8 @@ export const run: RunCommand = async (invocation) => {
 
   const project = await requireProject(invocation);
   const topology = await withScenario(project.topology, invocation);
-  if (environment[clientsVariable]) {
-    await (await import('../drill/compose/serve-clients.ts')).serveClients(invocation, topology);
+  if (environment[drillClientsVariable]) {
+    await (await import('../drill/compose/serve-clients.ts')).serveDrillClients(invocation, topology);
     return exitCodes.fine;
   }
 
@@ -43,19 +49,24 @@ export const run: RunCommand = async (invocation) => {
     const planned = chooseDrills(topology, name, systemName);
     const { context, found } = await commandContext(topology, invocation);
     const runAt = (site: Site): Promise<number> =>
-      interruptible(environment, (interrupted) => runAll(invocation, context, site, interrupted));
+      runInterruptibly(environment, (interrupted) => runAll(invocation, context, site, interrupted));
 
     if (options.compose === true) {
-      const { openStack } = await import('../drill/compose/stack.ts');
+      const { openComposeDrillStack } = await import('../drill/compose/stack.ts');
       const home = dirname(project.configFile);
       const compose = new DockerCompose(home, environment, { ignoresCtrlC: true });
-      const stack = await openStack(compose, topology, planned, scenarioInImage(invocation, home));
+      const stack = await openComposeDrillStack(
+        compose,
+        topology,
+        planned,
+        scenarioInImage(invocation, home),
+      );
       return await runAt(stack).finally(stack.close);
     }
 
-    if (found.kind !== 'running') throw failure(notRunningText(found, dataFolder));
+    if (found.kind !== 'running') throw commandError(notRunningText(found, dataFolder));
     const rows = found.list.processes;
-    return await runAt({ client: found.client, rows, planned: running(planned, rows) });
+    return await runAt({ client: found.client, rows, planned: runnableDrills(planned, rows) });
   } catch (error) {
     const isUsage = error instanceof HoldfastError && error.code === 'invalid_argument';
     throw isUsage ? new UsageError(error.message) : error;
@@ -65,8 +76,8 @@ export const run: RunCommand = async (invocation) => {
 /** Applies `--scenario`, which replaces the clients of every system. */
 async function withScenario(topology: Topology, { options, folder }: Invocation): Promise<Topology> {
   if (options.scenario === undefined) return topology;
-  const { scenarioAt } = await import('../../operations/scenario/index.ts');
-  const scenario = scenarioAt(resolve(folder, options.scenario));
+  const { scenarioFromFile } = await import('../../operations/scenario/index.ts');
+  const scenario = scenarioFromFile(resolve(folder, options.scenario));
   const systems = topology.systems.map((system) => ({ ...system, scenario, drill: undefined }));
   return { ...topology, systems };
 }
@@ -83,13 +94,13 @@ async function stop({ options, dataFolder, out }: Invocation): Promise<number> {
   const { client } = await requireUp(dataFolder);
   const { stopped, healed } = await client.drills.stop();
   const text = stopped && `The drill ${stopped.drill} of ${stopped.system} is stopped`;
-  if (!healed) throw failure(`${text}, but not all are ready again. See: npx holdfast ps`);
+  if (!healed) throw commandError(`${text}, but not all are ready again. See: npx holdfast ps`);
   out.line(text ? `${text}, and all faults are removed.` : 'No drill is running.');
   return exitCodes.fine;
 }
 
 function list({ out, options }: Invocation, topology: Topology): number {
-  const all = planAll(topology).filter(({ drill }) => drill.isPortable || options.compose !== true);
+  const all = planAllDrills(topology).filter(({ drill }) => drill.isPortable || options.compose !== true);
   const command = `npx holdfast drill${options.compose === true ? ' --compose' : ''}`;
   const rows = [...Map.groupBy(all, ({ drill }) => drill.name)].map(([name, same]) => {
     return [name, same.map(({ system }) => system.name).join(', '), same[0]?.drill.summary ?? ''];
@@ -107,7 +118,7 @@ async function runAll(
   interrupted: AbortSignal,
 ): Promise<number> {
   const { out, err, options } = invocation;
-  const cut = readCut(options.cut, planned, rows);
+  const cut = parseCutOption(options.cut, planned, rows);
   const reports: DrillReport[] = [];
   try {
     for (const { drill, system } of planned) {

@@ -1,9 +1,9 @@
 import { type EventsStatus, eventsPath } from '../../application/events/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
-import { exitCodes, failure, type RunCommand, UsageError } from '../invocation.ts';
-import type { Output } from '../terminal/output.ts';
+import { commandError, exitCodes, type RunCommand, UsageError } from '../invocation.ts';
+import type { TerminalOutput } from '../terminal/output.ts';
 import { plural } from '../terminal/text.ts';
-import { listStatuses, reachServices, tableSection } from './services.ts';
+import { connectToServices, listStatuses, tableSection } from './services.ts';
 
 const usage = 'Use: events ls [service...], retry|skip <service> <id|all>, or forget <service> <consumer>';
 const pastTense: Readonly<Record<string, string>> = {
@@ -22,14 +22,14 @@ export const run: RunCommand = async (invocation) => {
   const id = action === 'forget' || target === 'all' ? target : Number(/^\d{1,15}$/.exec(target)?.[0]);
   if (action !== 'ls' && (!Object.hasOwn(pastTense, action) || rest.length !== 2 || Number.isNaN(id)))
     throw new UsageError(usage);
-  const { services, request } = await reachServices(invocation, action === 'ls' ? rest : [service]);
+  const { services, request } = await connectToServices(invocation, action === 'ls' ? rest : [service]);
   if (action === 'ls') return listStatuses(rest.length > 0 ? rest : services, request, listing, invocation);
   try {
     const { count } = await request<{ count: number }>(service, `${eventsPath}/${action}`, { id });
     out.line(`${pastTense[action]} ${action === 'forget' ? target : plural(count, 'dead letter')}.`);
     return exitCodes.fine;
   } catch (error) {
-    throw failure(describeError(error));
+    throw commandError(describeError(error));
   }
 };
 
@@ -40,7 +40,7 @@ const listing = {
   none: 'No service publishes or consumes events.',
 } as const;
 
-function linesOf(statuses: readonly Status[], out: Output): string[] {
+function linesOf(statuses: readonly Status[], out: TerminalOutput): string[] {
   const feeds = statuses.flatMap(({ service, log }) => {
     if (log === undefined) return [];
     const producer = [service, log.head, log.retained];

@@ -1,6 +1,6 @@
 import { describeError, keyHeader } from '../../foundation/std/index.ts';
 import type { UpstreamState } from '../../network/calls/index.ts';
-import { type ProcessRow, urlOf } from '../../operations/control/index.ts';
+import { type ProcessRow, processUrlOf } from '../../operations/control/index.ts';
 import type { Invocation } from '../invocation.ts';
 import { limits } from '../limits.ts';
 
@@ -53,7 +53,7 @@ export async function listRegistrations(
 
 /** Rejects if the response is missing, late or an error. */
 async function getJson(row: ProcessRow, path: string, key: string | undefined): Promise<unknown> {
-  const response = await fetch(urlOf(row) + path, {
+  const response = await fetch(processUrlOf(row) + path, {
     signal: AbortSignal.timeout(limits.explainTimeoutMs),
     headers: key === undefined ? {} : { [keyHeader]: key },
   });

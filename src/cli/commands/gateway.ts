@@ -13,7 +13,7 @@ import {
 import { type Invocation, type RunCommand, UsageError } from '../invocation.ts';
 import { plural } from '../terminal/text.ts';
 import { upstreamLines } from '../terminal/upstream-table.ts';
-import { findRunning } from '../up/driver/control-client.ts';
+import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
 import { explainUpstreams } from './explained.ts';
 import { requireProject } from './project.ts';
@@ -50,7 +50,7 @@ async function explain(url: string, invocation: Invocation): Promise<void> {
 /** Prints the running gateway's view of the service's instances. */
 async function showInstances(service: string, invocation: Invocation): Promise<void> {
   const { dataFolder, out, err } = invocation;
-  const found = await findRunning(dataFolder);
+  const found = await findRunningSupervisor(dataFolder);
   const gateway = found.kind === 'running' && found.list.processes.find((row) => row.service === 'gateway');
   if (!gateway || gateway.pid === null)
     return err.line('The gateway does not run here: the instances cannot be listed.');

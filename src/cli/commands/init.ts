@@ -1,11 +1,11 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { describeError } from '../../foundation/std/index.ts';
-import { type Manifest, manifestFor } from '../init/manifest.ts';
+import { type ProjectPackageJson, packageJsonFor } from '../init/manifest.ts';
 import { exampleNames, type ProjectFiles, projectFiles } from '../init/project.ts';
-import { addOwnSource } from '../init/source.ts';
-import { exitCodes, failure, type RunCommand, UsageError } from '../invocation.ts';
-import { suggestion } from '../terminal/text.ts';
+import { addHoldfastDependency } from '../init/source.ts';
+import { commandError, exitCodes, type RunCommand, UsageError } from '../invocation.ts';
+import { suggestName } from '../terminal/text.ts';
 import { configNames } from '../workspace.ts';
 
 /** Existing files with these names are kept. Any other existing file stops `init`. */
@@ -14,14 +14,14 @@ const keepable = ['package.json', 'tsconfig.json', '.gitignore', 'Dockerfile', '
 export const run: RunCommand = async ({ args: [name = '.'], options: { example }, folder, out, err }) => {
   const examples = exampleNames();
   if (example !== undefined && !examples.includes(example))
-    throw new UsageError(`There is no example ${example}.${suggestion(example, examples)}`);
+    throw new UsageError(`There is no example ${example}.${suggestName(example, examples)}`);
   const target = resolve(folder, name);
   const exists = (file: string): boolean => existsSync(join(target, file));
   try {
     const existing = exists('package.json') ? readManifest(join(target, 'package.json')) : undefined;
     const files = projectFiles(example, existing === undefined || existing.type === 'module');
     const { holdfast } = { ...existing?.devDependencies, ...existing?.dependencies };
-    const manifest = manifestFor(basename(target), files, holdfast ?? addOwnSource(files));
+    const manifest = packageJsonFor(basename(target), files, holdfast ?? addHoldfastDependency(files));
     files.set('package.json', `${JSON.stringify(manifest, null, 2)}\n`);
     const kept = keepable.filter(exists);
     for (const file of kept) files.delete(file);
@@ -41,13 +41,13 @@ export const run: RunCommand = async ({ args: [name = '.'], options: { example }
     if (kept.includes('.gitignore')) out.line('Add .holdfast/ and .env to .gitignore: they hold secrets.');
     return exitCodes.fine;
   } catch (error) {
-    throw failure(`The project cannot be written to ${target}: ${describeError(error)}`);
+    throw commandError(`The project cannot be written to ${target}: ${describeError(error)}`);
   }
 };
 
-function readManifest(file: string): Partial<Manifest> {
+function readManifest(file: string): Partial<ProjectPackageJson> {
   try {
-    return JSON.parse(new TextDecoder().decode(readFileSync(file))) as Partial<Manifest>;
+    return JSON.parse(new TextDecoder().decode(readFileSync(file))) as Partial<ProjectPackageJson>;
   } catch (error) {
     throw new Error(`its package.json is not valid JSON (${describeError(error)}).`);
   }
@@ -62,11 +62,14 @@ function write(target: string, files: ProjectFiles): void {
 }
 
 /** An existing package.json is left alone, so the next steps list what to add to it. */
-function nextSteps(wanted: Manifest, existing: Partial<Manifest> | undefined): string[] {
+function nextSteps(
+  wanted: ProjectPackageJson,
+  existing: Partial<ProjectPackageJson> | undefined,
+): string[] {
   const drill = 'npx holdfast drill kill      # in a second terminal';
   if (existing === undefined) return ['npm install', 'npm start', drill];
   const has = { ...existing.dependencies, ...existing.devDependencies };
-  const install = (command: string, packages: Manifest['dependencies']): string[] => {
+  const install = (command: string, packages: ProjectPackageJson['dependencies']): string[] => {
     const missing = Object.entries(packages).filter(([name]) => !(name in has));
     return missing.length === 0
       ? []

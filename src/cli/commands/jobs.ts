@@ -1,16 +1,16 @@
 import { type JobDetails, type JobsStatus, jobsPath } from '../../application/jobs/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
-import { exitCodes, failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
-import type { Output } from '../terminal/output.ts';
+import { commandError, exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import type { TerminalOutput } from '../terminal/output.ts';
 import { plural } from '../terminal/text.ts';
 import {
+  connectToServices,
+  formatIsoTime,
   listStatuses,
-  printable,
-  reachServices,
   type ServiceRequester,
-  table,
+  serviceDataTable,
   tableSection,
-  timeOf,
+  withoutControlCharacters,
 } from './services.ts';
 
 const usage =
@@ -28,7 +28,7 @@ export const run: RunCommand = async (invocation) => {
   const [action = '', ...rest] = args;
   const [least = 1, most = 0] = arities.get(action) ?? [];
   if (rest.length < least || rest.length > most) throw new UsageError(usage);
-  const { services, request } = await reachServices(invocation, rest.slice(0, 1));
+  const { services, request } = await connectToServices(invocation, rest.slice(0, 1));
   if (rest.length < 2) return listStatuses(rest.length > 0 ? rest : services, request, listing, invocation);
   try {
     const [result, lines] = await act(request, invocation);
@@ -36,7 +36,7 @@ export const run: RunCommand = async (invocation) => {
     else out.lines(lines);
     return exitCodes.fine;
   } catch (error) {
-    throw failure(describeError(error));
+    throw commandError(describeError(error));
   }
 };
 
@@ -49,14 +49,14 @@ async function act(request: ServiceRequester, { args, out }: Invocation): Promis
     const jobs = await post<JobDetails[]>('list', { name: target });
     if (jobs.length === 0) return [jobs, [`There are no jobs of ${target}.`]];
     const rows = jobs.map(({ id, state, dueAtMs, key, attempts, error }) => {
-      return [id, state, timeOf(dueAtMs), key ?? '-', attempts, error ?? '-'];
+      return [id, state, formatIsoTime(dueAtMs), key ?? '-', attempts, error ?? '-'];
     });
-    return [jobs, table(out, 'ID,STATE,DUE,KEY,FAILURES,LAST ERROR', rows)];
+    return [jobs, serviceDataTable(out, 'ID,STATE,DUE,KEY,FAILURES,LAST ERROR', rows)];
   }
   if (action === 'show') {
     const job = await post<JobDetails>('show', { id: target });
     const { enqueuedAtMs, dueAtMs, attempts, traceId, payload, ...rest } = job;
-    const times = { enqueued: timeOf(enqueuedAtMs), due: timeOf(dueAtMs) };
+    const times = { enqueued: formatIsoTime(enqueuedAtMs), due: formatIsoTime(dueAtMs) };
     const facts = Object.entries({
       ...rest,
       ...times,
@@ -65,7 +65,7 @@ async function act(request: ServiceRequester, { args, out }: Invocation): Promis
       payload: JSON.stringify(payload),
     });
     const known = facts.filter(([, value]) => value !== undefined);
-    return [job, known.map(([label, value]) => printable(`${label.padEnd(9)} ${value}`))];
+    return [job, known.map(([label, value]) => withoutControlCharacters(`${label.padEnd(9)} ${value}`))];
   }
   if (action === 'run') {
     const result = await post<{ id: string }>('run', { name: target, payload: payloadIn(detail) });
@@ -90,7 +90,7 @@ const listing = {
   none: 'No service has jobs or schedules.',
 } as const;
 
-function linesOf(statuses: readonly (JobsStatus & { service: string })[], out: Output): string[] {
+function linesOf(statuses: readonly (JobsStatus & { service: string })[], out: TerminalOutput): string[] {
   const queues = statuses.flatMap(({ service, queues }) => queues.map((queue) => ({ service, ...queue })));
   const counts = queues.map(
     ({ service, name, hasHandler, delayed, due, running, retrying, dead, ageMs }) => [
@@ -99,7 +99,7 @@ function linesOf(statuses: readonly (JobsStatus & { service: string })[], out: O
     ],
   );
   const schedules = queues.flatMap(({ service, name, schedule, nextMs = 0 }) =>
-    schedule === undefined ? [] : [[service, name, schedule, timeOf(nextMs)]],
+    schedule === undefined ? [] : [[service, name, schedule, formatIsoTime(nextMs)]],
   );
   const dead = statuses.flatMap(({ service, deadLetters }) =>
     deadLetters.map(({ id, name, attempts, error = '-' }) => [service, id, name, attempts, error]),

@@ -1,8 +1,8 @@
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import type { LoadContext, SystemLoad, Topology } from '../../operations/topology/index.ts';
-import { failure, type Invocation, UsageError } from '../invocation.ts';
+import { commandError, type Invocation, UsageError } from '../invocation.ts';
 import type { SupervisorLookup } from '../up/driver/control-client.ts';
-import { interruptible } from '../up/driver/signals.ts';
+import { runInterruptibly } from '../up/driver/signals.ts';
 import { commandContext } from './context.ts';
 import { notRunningText } from './not-running.ts';
 
@@ -17,13 +17,13 @@ export async function runLoad(
   const { context, found, progress } = await commandContext(topology, invocation);
   const kill = (instance: string): Promise<void> => killInstance(found, instance, context.dataFolder);
   try {
-    return await interruptible(invocation.environment, async (interrupted) =>
+    return await runInterruptibly(invocation.environment, async (interrupted) =>
       load.run({ ...context, options, interrupted, kill }),
     );
   } catch (error) {
     if (error instanceof HoldfastError && error.code === 'invalid_argument')
       throw new UsageError(`${describeError(error)} See: npx holdfast load ${system} --help`);
-    throw failure(describeError(error));
+    throw commandError(describeError(error));
   } finally {
     progress.end();
   }

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { clusterTls, secureConnectionsTo } from '../../foundation/tls/index.ts';
 import { didYouMean } from '../../operations/topology/index.ts';
-import { failure, type RunCommand, UsageError } from '../invocation.ts';
+import { commandError, type RunCommand, UsageError } from '../invocation.ts';
 import { limits } from '../limits.ts';
-import type { Output } from '../terminal/output.ts';
-import { prefixesOf } from '../up/driver/log.ts';
+import type { TerminalOutput } from '../terminal/output.ts';
+import { logPrefixesOf } from '../up/driver/log.ts';
 import { supervisorLogName } from '../up/driver/own-logs.ts';
 import { inTimeOrder, type LogLine, LogReader } from './log-reader.ts';
 
@@ -26,7 +26,7 @@ export const run: RunCommand = async (invocation) => {
 
   const known = namesIn(logs);
   if (known.length === 0 && options.follow !== true)
-    throw failure('There are no logs here yet. Start something with: npx holdfast up');
+    throw commandError('There are no logs here yet. Start something with: npx holdfast up');
   const missing = args.find((name) => known.length > 0 && !known.some((each) => means(name, each)));
   if (missing !== undefined) {
     const services = known.map((name) => name.replace(/-\d+$/, ''));
@@ -72,11 +72,11 @@ function means(name: string, instance: string): boolean {
   );
 }
 
-function printer(out: Output, names: readonly string[]): (lines: readonly LogLine[]) => void {
-  let prefixes = prefixesOf(out, [...new Set([supervisorLogName, ...names])]);
+function printer(out: TerminalOutput, names: readonly string[]): (lines: readonly LogLine[]) => void {
+  let prefixes = logPrefixesOf(out, [...new Set([supervisorLogName, ...names])]);
   return (lines) => {
     const unknown = lines.map(({ name }) => name).filter((name) => !prefixes.has(name));
-    if (unknown.length > 0) prefixes = prefixesOf(out, [...new Set([...prefixes.keys(), ...unknown])]);
+    if (unknown.length > 0) prefixes = logPrefixesOf(out, [...new Set([...prefixes.keys(), ...unknown])]);
     const text = lines.map(({ name, text: line }) => out.beside(prefixes.get(name) ?? '', line));
     if (text.length > 0) out.write(text.join(''));
   };

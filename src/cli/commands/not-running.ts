@@ -1,14 +1,14 @@
 import { describeError } from '../../foundation/std/index.ts';
-import { failure } from '../invocation.ts';
-import { findRunning, type SupervisorLookup } from '../up/driver/control-client.ts';
+import { commandError } from '../invocation.ts';
+import { findRunningSupervisor, type SupervisorLookup } from '../up/driver/control-client.ts';
 import { runFileOf } from '../up/driver/run-file.ts';
 
 /** Finds the running `up`. Throws if there is none that responds. */
 export async function requireUp(
   dataFolder: string,
 ): Promise<Extract<SupervisorLookup, { kind: 'running' }>> {
-  const found = await findRunning(dataFolder);
-  if (found.kind !== 'running') throw failure(notRunningText(found, dataFolder));
+  const found = await findRunningSupervisor(dataFolder);
+  if (found.kind !== 'running') throw commandError(notRunningText(found, dataFolder));
   return found;
 }
 

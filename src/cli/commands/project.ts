@@ -1,6 +1,6 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { loadTopology, type Topology } from '../../operations/topology/index.ts';
-import { failure, type Invocation } from '../invocation.ts';
+import { commandError, type Invocation } from '../invocation.ts';
 import { noConfigText } from '../workspace.ts';
 
 export interface Project {
@@ -15,7 +15,7 @@ export async function requireProject(
   systems?: readonly string[],
 ): Promise<Project> {
   const { configFile, dataFolder, options, folder } = invocation;
-  if (configFile === undefined) throw failure(noConfigText(invocation, options));
+  if (configFile === undefined) throw commandError(noConfigText(invocation, options));
   const loaded = await loadTopology(configFile, { systems, from: folder });
   if (loaded.ok) return { topology: loaded.topology, configFile, dataFolder };
   throw new HoldfastError(loaded.asked ? 'not_found' : 'failed_precondition', loaded.lines.join('\n'));

@@ -5,15 +5,15 @@ import { describeError } from '../../foundation/std/index.ts';
 import {
   type Ingress,
   planDeployment,
+  possibleSqliteUsers,
   renderCompose,
   renderKubernetes,
-  unknownStorage,
 } from '../../operations/deploy/index.ts';
 import { fillPlaceholders } from '../../operations/topology/index.ts';
 import { readPackageManifest } from '../init/monorepo.ts';
 import { packageFolder } from '../init/project.ts';
-import { failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
-import { imageBuild, imageFiles, imageWarnings, isReplaceable } from '../run/image.ts';
+import { commandError, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import { imageBuild, imageFiles, imageWarnings, isImageFileReplaceable } from '../run/image.ts';
 import { loopback } from '../up/options.ts';
 import { displayPath } from '../workspace.ts';
 import { queryDatabase, withValidPorts } from './db.ts';
@@ -86,7 +86,7 @@ export const run: RunCommand = async (invocation) => {
       out.exact(`Apply them with: kubectl apply -k ${displayPath(place, folder) || '.'}`);
     }
   } catch (error) {
-    throw failure(describeError(error));
+    throw commandError(describeError(error));
   }
 };
 
@@ -131,7 +131,7 @@ function ingressOf({ ingress, route = '', host, proxies }: Invocation['options']
 /** Only a service's own code knows whether it has a database, so each candidate service is queried. */
 async function onSqlite(project: Project, { environment, err }: Invocation): Promise<string[]> {
   const { topology, dataFolder } = project;
-  const doubtful = unknownStorage(topology).map(({ instance }) => instance);
+  const doubtful = possibleSqliteUsers(topology).map(({ instance }) => instance);
   const services: string[] = [];
   for (const spec of fillPlaceholders(withValidPorts(topology.processes), { host: loopback, dataFolder })) {
     if (!doubtful.includes(spec.instance)) continue;
@@ -147,7 +147,7 @@ async function onSqlite(project: Project, { environment, err }: Invocation): Pro
 function write(place: string, files: ReadonlyMap<string, string>): void {
   for (const file of [...files.keys()].map((name) => join(place, name))) {
     if (existsSync(file) && !readFileSync(file, 'utf8').startsWith('# Written by `holdfast render'))
-      throw failure(`${file} was not written by holdfast: move it away first.`);
+      throw commandError(`${file} was not written by holdfast: move it away first.`);
   }
   mkdirSync(place, { recursive: true });
   for (const [name, text] of files) writeFileSync(join(place, name), text);
@@ -155,7 +155,7 @@ function write(place: string, files: ReadonlyMap<string, string>): void {
 
 /** Writes the image's files, except those that the user may have edited. */
 function addMissing(home: string, isCompose: boolean): string[] {
-  const missing = [...imageFiles(home)].filter(([name]) => isReplaceable(home, name));
+  const missing = [...imageFiles(home)].filter(([name]) => isImageFileReplaceable(home, name));
   for (const [name, text] of missing) writeFileSync(join(home, name), text);
   const added = missing.map(([name]) => name);
 

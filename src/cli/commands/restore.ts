@@ -3,11 +3,11 @@ import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { describeError } from '../../foundation/std/index.ts';
-import { type Manifest, readArchive, verifyArchive } from '../backup/archive.ts';
-import { openSite } from '../backup/open-site.ts';
+import { type BackupManifest, readArchive, verifyArchive } from '../backup/archive.ts';
+import { openDataLocation } from '../backup/open-site.ts';
 import type { ProjectDataLocation } from '../backup/site.ts';
-import { exitCodes, failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
-import { act } from './act.ts';
+import { commandError, exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import { runProcessAction } from './act.ts';
 
 /**
  * `holdfast restore <file>` restores a backup. Given instance or service names, which have no dot or slash,
@@ -16,14 +16,15 @@ import { act } from './act.ts';
 export const run: RunCommand = async (invocation) => {
   const { args, options, folder, out, err } = invocation;
   const isBackup = options.compose || options.yes || options.name || args.some((arg) => /[./\\]/.test(arg));
-  if (!isBackup) return act('restore', invocation);
+  if (!isBackup) return runProcessAction('restore', invocation);
   const [name = ''] = args;
   if (args.length > 1) throw new UsageError(`Restore one archive, not ${args.length}.`);
   let isReplacing = false;
   try {
     const file = resolve(folder, name);
-    if (!statSync(file, { throwIfNoEntry: false })?.isFile()) throw failure(`There is no file ${name}.`);
-    const site = await openSite(invocation);
+    if (!statSync(file, { throwIfNoEntry: false })?.isFile())
+      throw commandError(`There is no file ${name}.`);
+    const site = await openDataLocation(invocation);
     if (site === undefined) return exitCodes.failed;
     const archive = await open(file);
     const manifest = await verifyArchive(archive, name);
@@ -45,27 +46,29 @@ export const run: RunCommand = async (invocation) => {
 
 function checkFit(
   name: string,
-  manifest: Manifest,
+  manifest: BackupManifest,
   site: ProjectDataLocation,
   accepted: string | undefined,
 ): void {
   const { kind, project, services } = manifest;
   if (kind !== site.kind) {
     const advice = kind === 'up' ? 'holdfast up: leave out --compose' : 'a Compose stack: add --compose';
-    throw failure(`${name} is a backup of ${advice}.`);
+    throw commandError(`${name} is a backup of ${advice}.`);
   }
   if (project !== null && project !== (accepted ?? site.project)) {
-    throw failure(`${name} is a backup of another project. If that is intended, add --name ${project}`);
+    throw commandError(
+      `${name} is a backup of another project. If that is intended, add --name ${project}`,
+    );
   }
   if (!services.some((service) => site.services.includes(service))) {
-    throw failure(`${name} is a backup of ${services.join(', ')}, and this project has none of them.`);
+    throw commandError(`${name} is a backup of ${services.join(', ')}, and this project has none of them.`);
   }
 }
 
 async function confirm(warning: string, { options, out }: Invocation): Promise<void> {
   if (options.yes) return;
-  if (!process.stdin.isTTY) throw failure(`${warning} Add --yes to confirm that.`);
+  if (!process.stdin.isTTY) throw commandError(`${warning} Add --yes to confirm that.`);
   out.write(`${warning}\nType yes to continue: `);
   const { value } = await createInterface({ input: process.stdin })[Symbol.asyncIterator]().next();
-  if (value?.trim() !== 'yes') throw failure('The restore was not confirmed.');
+  if (value?.trim() !== 'yes') throw commandError('The restore was not confirmed.');
 }

@@ -6,7 +6,7 @@ import { dirname } from 'node:path';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
 import { exitCodes, type RunCommand, UsageError } from '../invocation.ts';
 import { deployedEnvironment } from '../run/environment.ts';
-import { suggestion } from '../terminal/text.ts';
+import { suggestName } from '../terminal/text.ts';
 import { nodeArguments } from '../up/driver/launch.ts';
 import { requireProject } from './project.ts';
 
@@ -24,7 +24,7 @@ export const run: RunCommand = async (invocation) => {
   if (spec === undefined) {
     const services = topology.processes.map(({ service }) => service);
     const problem = name === '' ? 'Name the service to run.' : `There is no service ${name}.`;
-    throw new UsageError(problem + suggestion(name, services));
+    throw new UsageError(problem + suggestName(name, services));
   }
   process.chdir(dirname(configFile));
   return become(spec, deployedEnvironment(spec, topology, environment, name === spec.instance));

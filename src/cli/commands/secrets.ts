@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { keyReloadMs, readKeyFile } from '../../foundation/cluster-key/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
-import { openAuthority, provideIdentity } from '../certificates.ts';
-import { failure, type RunCommand, UsageError } from '../invocation.ts';
+import { ensureServiceCertificate, openCertificateAuthority } from '../certificates.ts';
+import { commandError, type RunCommand, UsageError } from '../invocation.ts';
 import { replaceFile } from '../replace-file.ts';
 import { restoreMarkerOf } from '../up/driver/data-folder.ts';
 
@@ -26,7 +26,7 @@ export const run: RunCommand = async ({ args: [action], environment, out }) => {
     throw new UsageError(`This runs in a container of compose.yaml: ${command}`);
   }
   if (existsSync(restoreMarkerOf(home)))
-    throw failure('A restore was interrupted: run holdfast restore again.');
+    throw commandError('A restore was interrupted: run holdfast restore again.');
   const lines = shares
     .trim()
     .split('\n')
@@ -56,7 +56,7 @@ export const run: RunCommand = async ({ args: [action], environment, out }) => {
     publish([key]);
     out.line('The old key is no longer accepted.');
   } catch (error) {
-    throw failure(`The secrets cannot be written: ${describeError(error)}`);
+    throw commandError(`The secrets cannot be written: ${describeError(error)}`);
   }
 };
 
@@ -71,7 +71,7 @@ function share(home: string, folder: string, names: readonly string[]): void {
       if (textOf(source) === '') replaceFile(source, newSecret());
       if (textOf(copy) !== textOf(source)) replaceFile(copy, textOf(source));
     } else {
-      provideIdentity(folder, identity, openAuthority(join(home, 'tls')), 0o644);
+      ensureServiceCertificate(folder, identity, openCertificateAuthority(join(home, 'tls')), 0o644);
       for (const file of ['tls.key', 'tls.crt', 'ca.crt']) kept.add(file);
     }
   }

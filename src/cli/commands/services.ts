@@ -1,9 +1,9 @@
 /** How commands reach the running services. Any instance of a service can respond for all. */
 
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { ask } from '../../operations/control/index.ts';
+import { requestJson } from '../../operations/control/index.ts';
 import { exitCodes, type Invocation, UsageError } from '../invocation.ts';
-import type { Output } from '../terminal/output.ts';
+import type { TerminalOutput } from '../terminal/output.ts';
 import { plainTable } from '../terminal/table.ts';
 import { findCluster } from './cluster.ts';
 
@@ -23,7 +23,7 @@ export function checkServices(names: readonly string[], services: readonly strin
 }
 
 /** Throws if nothing is running, or if one of `names` is not a service. */
-export async function reachServices(
+export async function connectToServices(
   invocation: Invocation,
   names: readonly string[],
 ): Promise<{ services: string[]; request: ServiceRequester }> {
@@ -34,7 +34,7 @@ export async function reachServices(
   const request: ServiceRequester = (service, path, body) => {
     const row = rows.find((each) => each.service === service && each.state === 'ready');
     if (row !== undefined)
-      return ask({ host: row.host, port: row.port, key: cluster.key, path, body, waitMs });
+      return requestJson({ host: row.host, port: row.port, key: cluster.key, path, body, waitMs });
     return Promise.reject(new HoldfastError('unavailable', `No instance of ${service} is ready.`));
   };
   return { services, request };
@@ -44,7 +44,7 @@ interface Listing<Status> {
   readonly path: string;
   /** A response counts only if it has a list under this key. */
   readonly field: keyof Status;
-  readonly linesOf: (statuses: readonly (Status & { service: string })[], out: Output) => string[];
+  readonly linesOf: (statuses: readonly (Status & { service: string })[], out: TerminalOutput) => string[];
   /** The message for when there are no lines. */
   readonly none: string;
 }
@@ -84,15 +84,16 @@ export const isNoSuchPath = (error: unknown): boolean =>
 type Rows = readonly (readonly (string | number)[])[];
 
 /** Formats a table of values that services sent. `titles` are separated by commas. */
-export function table(out: Output, titles: string, rows: Rows): string[] {
-  const cells = rows.map((row) => row.map((value) => printable(String(value))));
+export function serviceDataTable(out: TerminalOutput, titles: string, rows: Rows): string[] {
+  const cells = rows.map((row) => row.map((value) => withoutControlCharacters(String(value))));
   return plainTable(out, titles, cells);
 }
 
 /** Returns an empty line and a table, or nothing without rows. */
-export const tableSection = (out: Output, titles: string, rows: Rows): string[] =>
-  rows.length === 0 ? [] : ['', ...table(out, titles, rows)];
+export const tableSection = (out: TerminalOutput, titles: string, rows: Rows): string[] =>
+  rows.length === 0 ? [] : ['', ...serviceDataTable(out, titles, rows)];
 
-export const printable = (text: string): string => text.replaceAll(/\p{C}/gu, ' ');
+export const withoutControlCharacters = (text: string): string => text.replaceAll(/\p{C}/gu, ' ');
 
-export const timeOf = (atMs: number): string => new Date(atMs).toJSON()?.replace(/\.\d+Z$/, 'Z') ?? 'never';
+export const formatIsoTime = (atMs: number): string =>
+  new Date(atMs).toJSON()?.replace(/\.\d+Z$/, 'Z') ?? 'never';

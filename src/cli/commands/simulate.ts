@@ -10,14 +10,14 @@ import {
   simulateLimits,
   Tally,
 } from '../../verification/simulate/index.ts';
-import { exitCodes, failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import { commandError, exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
 import { showResult } from '../simulate/output.ts';
 import { programTask } from '../simulate/program.ts';
 import { withOlderRelease } from '../simulate/rollout.ts';
 import type { WorkerTask } from '../simulate/wire.ts';
-import { type Schedule, WorkerPool } from '../simulate/workers.ts';
-import { Progress } from '../terminal/progress.ts';
-import { interruptible } from '../up/driver/signals.ts';
+import { type SeedSchedule, WorkerPool } from '../simulate/workers.ts';
+import { ProgressBar } from '../terminal/progress.ts';
+import { runInterruptibly } from '../up/driver/signals.ts';
 import { type Project, requireProject } from './project.ts';
 
 /** `holdfast simulate [scenario]`, which needs only the config, or `--program`. */
@@ -27,7 +27,7 @@ export const run: RunCommand = async (invocation) => {
   const planned = ofProgram ? [ofProgram] : tasksOf(invocation, await requireProject(invocation));
   const tasks = withOlderRelease(invocation, planned);
 
-  return interruptible(invocation.environment, async (interrupted) => {
+  return runInterruptibly(invocation.environment, async (interrupted) => {
     const results: SuiteResult[] = [];
     for (const task of tasks) {
       const share = { ...schedule, budgetMs: schedule.budgetMs / tasks.length };
@@ -44,7 +44,7 @@ export const run: RunCommand = async (invocation) => {
   });
 };
 
-function scheduleOf({ options }: Invocation): Schedule {
+function scheduleOf({ options }: Invocation): SeedSchedule {
   const read = (name: 'seed' | 'seeds' | 'workers' | 'budget', min: number, fallback: number): number => {
     const text = options[name];
     if (text === undefined) return fallback;
@@ -125,7 +125,7 @@ function tasksOf(
 async function simulate(
   { args, options, out, err }: Invocation,
   task: WorkerTask,
-  schedule: Schedule,
+  schedule: SeedSchedule,
   stopped: AbortSignal,
 ): Promise<SuiteResult> {
   const scenario = task.file ? String(args[0]) : `the scenario of ${task.system}`;
@@ -135,7 +135,7 @@ async function simulate(
     out.line(`Simulating ${rollout}${name} on ${task.postgres || task.program ? 'PostgreSQL' : 'SQLite'}.`);
 
   const tally = new Tally();
-  const progress = new Progress(err);
+  const progress = new ProgressBar(err);
   const startMs = performance.now();
   const { count } = schedule;
   const onProgress = (): void => {
@@ -153,6 +153,6 @@ function writeJunit({ options, folder }: Invocation, results: readonly SuiteResu
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, junitOf(results));
   } catch (error) {
-    throw failure(`The JUnit report cannot be written to ${options.junit}: ${describeError(error)}`);
+    throw commandError(`The JUnit report cannot be written to ${options.junit}: ${describeError(error)}`);
   }
 }

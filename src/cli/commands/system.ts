@@ -1,8 +1,8 @@
 import { describeError } from '../../foundation/std/index.ts';
 import { type ProcessRow, registeredProcesses } from '../../operations/control/index.ts';
 import type { SystemCommand, Topology } from '../../operations/topology/index.ts';
-import { exitCodes, failure, type Invocation } from '../invocation.ts';
-import { findRunning } from '../up/driver/control-client.ts';
+import { commandError, exitCodes, type Invocation } from '../invocation.ts';
+import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { deploymentFromEnvironment } from './cluster.ts';
 import { commandContext } from './context.ts';
 
@@ -17,7 +17,7 @@ export async function runSystemCommand(
   try {
     return (await command.run(context)) ?? exitCodes.fine;
   } catch (error) {
-    throw failure(describeError(error));
+    throw commandError(describeError(error));
   } finally {
     progress.end();
   }
@@ -28,7 +28,7 @@ async function deployedProcesses({ dataFolder, environment, err }: Invocation): 
   const place = await deploymentFromEnvironment(environment);
   if (place === undefined) return [];
 
-  const found = await findRunning(dataFolder);
+  const found = await findRunningSupervisor(dataFolder);
   if (found.kind === 'running') return [];
 
   try {

@@ -6,10 +6,10 @@ import {
   transactionsPath,
 } from '../../application/transactions/index.ts';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { ask, type ProcessRow } from '../../operations/control/index.ts';
-import { exitCodes, failure, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
+import { type ProcessRow, requestJson } from '../../operations/control/index.ts';
+import { commandError, exitCodes, type Invocation, type RunCommand, UsageError } from '../invocation.ts';
 import { findCluster } from './cluster.ts';
-import { isNoSuchPath, printable, table, timeOf } from './services.ts';
+import { formatIsoTime, isNoSuchPath, serviceDataTable, withoutControlCharacters } from './services.ts';
 
 const usage =
   `Use: transactions ls [${transactionStates.join('|')}], locks, show|retry|cancel <id>, ` +
@@ -68,8 +68,8 @@ export const run: RunCommand = async (invocation) => {
   const [first] = found;
   if (first === undefined) {
     if (problems.length > 0) return code;
-    if (action === 'release') throw failure(`The transaction ${target} holds no locks.`);
-    throw failure(`There is no transaction ${target}.`);
+    if (action === 'release') throw commandError(`The transaction ${target} holds no locks.`);
+    throw commandError(`There is no transaction ${target}.`);
   }
   if (options.json === true) out.json(first);
   else if (action === 'show') show(first, invocation);
@@ -89,7 +89,7 @@ async function queryAll(
     try {
       const { host, port } = instances.find(({ state }) => state === 'ready') ?? {};
       if (port === undefined) throw new HoldfastError('unavailable', 'No instance is ready.');
-      const response = await ask<unknown>({ ...request, host, port, waitMs });
+      const response = await requestJson<unknown>({ ...request, host, port, waitMs });
       for (const each of [response].flat()) {
         if ('steps' in Object(each)) found.push({ service, ...(each as TransactionDetails) });
         else if ('keyCount' in Object(each)) locks.push({ service, ...(each as HeldLocks) });
@@ -108,18 +108,23 @@ function list(found: readonly Found[], { out, options }: Invocation): void {
     .slice(0, listLength);
   const rows = sorted.map(({ id, service, name, state, createdMs, steps }) => {
     const step = steps.find((each) => /^(running|waiting|compensating|prepared)$/.test(each.state));
-    return [id, service, name, state, timeOf(createdMs), step?.name ?? '-'];
+    return [id, service, name, state, formatIsoTime(createdMs), step?.name ?? '-'];
   });
   if (options.json === true) out.json(sorted);
   else if (rows.length === 0) out.line('There are no such transactions.');
-  else out.lines(table(out, 'ID,COORDINATOR,NAME,STATE,STARTED,STEP', rows));
+  else out.lines(serviceDataTable(out, 'ID,COORDINATOR,NAME,STATE,STARTED,STEP', rows));
 }
 
 function listLocks(locks: readonly Held[], { out, options }: Invocation): void {
-  const rows = locks.map(({ id, service, keyCount, sinceMs }) => [id, service, keyCount, timeOf(sinceMs)]);
+  const rows = locks.map(({ id, service, keyCount, sinceMs }) => [
+    id,
+    service,
+    keyCount,
+    formatIsoTime(sinceMs),
+  ]);
   if (options.json === true) out.json(locks);
   else if (rows.length === 0) out.line('No keys are locked.');
-  else out.lines(table(out, 'ID,PARTICIPANT,KEYS,SINCE', rows));
+  else out.lines(serviceDataTable(out, 'ID,PARTICIPANT,KEYS,SINCE', rows));
 }
 
 function show(found: Found, { out }: Invocation): void {
@@ -130,21 +135,22 @@ function show(found: Found, { out }: Invocation): void {
     state: state === 'stuck' && decision !== undefined ? `stuck after the decision to ${decision}` : state,
     cause,
     parent: found.parent?.id,
-    started: timeOf(createdMs) + (startedBy === undefined ? '' : ` by user ${startedBy}`),
-    next: nextMs === undefined ? undefined : timeOf(nextMs),
+    started: formatIsoTime(createdMs) + (startedBy === undefined ? '' : ` by user ${startedBy}`),
+    next: nextMs === undefined ? undefined : formatIsoTime(nextMs),
     trace: traceId,
   };
   for (const [label, value] of Object.entries(facts)) {
-    if (value !== undefined) out.line(`${label.padEnd(8)} ${printable(value)}`);
+    if (value !== undefined) out.line(`${label.padEnd(8)} ${withoutControlCharacters(value)}`);
   }
   for (const { action, step, reason, atMs } of found.resolutions ?? []) {
-    out.line(`operator ${action} ${step} at ${timeOf(atMs)}: ${printable(reason)}`);
+    out.line(`operator ${action} ${step} at ${formatIsoTime(atMs)}: ${withoutControlCharacters(reason)}`);
   }
   out.line('');
   const rows = found.steps.map(({ name, state, attempts, compensationAttempts, error }) => {
     return [name, state, attempts, compensationAttempts ?? '-', error ?? '-'];
   });
-  if (rows.length > 0) out.lines(table(out, 'STEP,STATE,ATTEMPTS,COMPENSATIONS,LAST ERROR', rows));
+  if (rows.length > 0)
+    out.lines(serviceDataTable(out, 'STEP,STATE,ATTEMPTS,COMPENSATIONS,LAST ERROR', rows));
 
   const tree = treeOf(found);
   if (tree.length > 0) out.lines(['', ...tree]);
@@ -159,7 +165,7 @@ function treeOf({ steps }: TransactionDetails): string[] {
 
     const { total, committed, active, failed, compensated, shown } = children;
     const lines = shown.flatMap((child) => {
-      const cause = child.cause === undefined ? '' : `: ${printable(child.cause)}`;
+      const cause = child.cause === undefined ? '' : `: ${withoutControlCharacters(child.cause)}`;
       const line = `#${child.parent?.position} ${child.name} ${child.id} ${child.state}${cause}`;
       return [line, ...indented(treeOf(child))];
     });

@@ -1,7 +1,7 @@
 import { breakages, builtInBugs } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { failure, type RunCommand, UsageError } from '../invocation.ts';
-import { up } from '../up/up.ts';
+import { commandError, type RunCommand, UsageError } from '../invocation.ts';
+import { runTopology } from '../up/up.ts';
 import { requireProject } from './project.ts';
 
 export const run: RunCommand = async (invocation) => {
@@ -17,8 +17,8 @@ export const run: RunCommand = async (invocation) => {
   if (broken !== undefined && ![...bugs, ...breakages].includes(broken))
     throw new UsageError(`--break must be one of ${bugs.join(', ')}, not "${broken}".`);
   if (topology.processes.every(({ role }) => role !== 'service'))
-    throw failure(`${config} has no services: add a service, or a system to its list of systems.`);
+    throw commandError(`${config} has no services: add a service, or a system to its list of systems.`);
   const demo = options.demo !== false && !topology.production;
   const flags = { systems, demo, broken, watch, engines, inspect, verbose };
-  return up({ ...project, ...flags, config, out, environment });
+  return runTopology({ ...project, ...flags, config, out, environment });
 };

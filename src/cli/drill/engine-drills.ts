@@ -12,24 +12,29 @@ export const engineDrills: readonly Drill[] = [
     summary: 'kill -9 of the PostgreSQL primary: a replica is promoted, and the old primary follows it',
     // No other node can take writes until the promotion.
     isSpared: false,
-    ...needs('postgres'),
+    ...requiresEngine('postgres'),
     async run(target) {
-      const [primary = ''] = await waitFor(target, 'postgres', 'primary', (names) => names.length > 0);
+      const [primary = ''] = await waitForEngineNodes(
+        target,
+        'postgres',
+        'primary',
+        (names) => names.length > 0,
+      );
       target.say(`killed the primary: ${primary}`);
       await target.act('kill', [primary]);
       const isReplaced = ([name]: string[]): boolean => name !== undefined && name !== primary;
-      const [successor] = await waitFor(target, 'postgres', 'primary', isReplaced);
+      const [successor] = await waitForEngineNodes(target, 'postgres', 'primary', isReplaced);
       target.say(`promoted: ${successor}`);
-      await waitFor(target, 'postgres', 'replica', (names) => names.includes(primary));
+      await waitForEngineNodes(target, 'postgres', 'replica', (names) => names.includes(primary));
     },
   },
   {
     name: 'replica-lag',
     summary: 'one PostgreSQL replica stops replaying, then both do',
     isSpared: true,
-    ...needs('postgres'),
+    ...requiresEngine('postgres'),
     async run(target) {
-      const replicas = await waitFor(target, 'postgres', 'replica', (names) => names.length > 1);
+      const replicas = await waitForEngineNodes(target, 'postgres', 'replica', (names) => names.length > 1);
       for (const group of [replicas.slice(0, 1), replicas]) {
         target.say(`replay paused: ${group.join(' and ')}`);
         await Promise.all(group.map((name) => pauseReplay(target.dataFolder, name, limits.brokenMs / 2)));
@@ -40,15 +45,17 @@ export const engineDrills: readonly Drill[] = [
     name: 'cache-node-down',
     summary: 'a Redis primary hangs until its replica takes over, then another one is killed',
     isSpared: true,
-    ...needs('redis'),
+    ...requiresEngine('redis'),
     async run(target) {
-      const before = await waitFor(target, 'redis', 'primary', (names) => names.length > 2);
+      const before = await waitForEngineNodes(target, 'redis', 'primary', (names) => names.length > 2);
       const [first = '', second = ''] = before;
       target.say(`paused a primary: ${first}`);
       await target.act('pause', [first]);
-      await waitFor(target, 'redis', 'primary', (names) => names.some((name) => !before.includes(name)));
+      await waitForEngineNodes(target, 'redis', 'primary', (names) =>
+        names.some((name) => !before.includes(name)),
+      );
       await target.heal();
-      await waitFor(target, 'redis', 'replica', (names) => names.includes(first));
+      await waitForEngineNodes(target, 'redis', 'replica', (names) => names.includes(first));
       target.say(`killed a primary: ${second}`);
       await target.act('kill', [second]);
       await target.pass(limits.brokenMs / 2);
@@ -56,7 +63,7 @@ export const engineDrills: readonly Drill[] = [
   },
 ];
 
-export function needs(engine: EngineName): Pick<Drill, 'engine' | 'isFor'> {
+export function requiresEngine(engine: EngineName): Pick<Drill, 'engine' | 'isFor'> {
   return {
     engine,
     isFor: ({ services }, { processes }) =>
@@ -65,7 +72,7 @@ export function needs(engine: EngineName): Pick<Drill, 'engine' | 'isFor'> {
 }
 
 /** Polls the nodes in a role until they are as expected. Throws `unavailable` if they are not in time. */
-export async function waitFor(
+export async function waitForEngineNodes(
   target: DrillTarget,
   engine: EngineName,
   role: 'primary' | 'replica',

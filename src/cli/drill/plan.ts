@@ -6,8 +6,8 @@ import {
   type ResolvedSystem,
   type Topology,
 } from '../../operations/topology/index.ts';
-import { failure, UsageError } from '../invocation.ts';
-import { suggestion } from '../terminal/text.ts';
+import { commandError, UsageError } from '../invocation.ts';
+import { suggestName } from '../terminal/text.ts';
 import type { Drill } from './drill.ts';
 import { drillsFor } from './drills.ts';
 import type { DrilledProcess } from './target.ts';
@@ -19,7 +19,7 @@ export interface PlannedDrill {
 }
 
 /** Pairs every drill with every system that it applies to. */
-export function planAll(topology: Topology): readonly PlannedDrill[] {
+export function planAllDrills(topology: Topology): readonly PlannedDrill[] {
   return drillableSystems(topology).flatMap((system) =>
     drillsFor(system, topology).map((drill) => ({ drill, system })),
   );
@@ -65,7 +65,7 @@ export function chooseDrills(
   name: string,
   systemName: string | undefined,
 ): readonly PlannedDrill[] {
-  const all = planAll(topology);
+  const all = planAllDrills(topology);
   const names = [...new Set(all.map(({ drill }) => drill.name))];
   const chosen = all.filter(({ drill }) => name === 'all' || drill.name === name);
   if (chosen.length === 0) {
@@ -75,7 +75,7 @@ export function chooseDrills(
   if (systemName === undefined) return chosen;
   const systems = topology.systems.map((system) => system.name);
   if (!systems.includes(systemName))
-    throw new UsageError(`There is no system ${systemName}.${suggestion(systemName, systems)}`);
+    throw new UsageError(`There is no system ${systemName}.${suggestName(systemName, systems)}`);
   const there = chosen.filter(({ system }) => system.name === systemName);
   if (there.length > 0) return there;
   const where = chosen.map(({ system }) => system.name).join(', ');
@@ -87,7 +87,7 @@ export function chooseDrills(
 }
 
 /** Keeps the drills whose system and engine are running. Throws if none remains. */
-export function running(
+export function runnableDrills(
   planned: readonly PlannedDrill[],
   rows: readonly ProcessRow[],
 ): readonly PlannedDrill[] {
@@ -97,18 +97,18 @@ export function running(
   const possible = there.filter(({ drill }) => hasEngine(drill, rows));
   if (possible.length > 0) return possible;
   if (there[0] !== undefined)
-    throw failure(
+    throw commandError(
       `The drill ${there[0].drill.name} needs the engines. Start with: npx holdfast up --engines`,
     );
   const name = planned[0]?.system.name;
-  throw failure(`${name} does not run here. Start it with: npx holdfast up ${name}`);
+  throw commandError(`${name} does not run here. Start it with: npx holdfast up ${name}`);
 }
 
 /**
  * The names that `--cut` lists, of services or instances. Throws `invalid_argument` when they are not a part
  * of the one system to be partitioned.
  */
-export function readCut(
+export function parseCutOption(
   text: string | undefined,
   planned: readonly PlannedDrill[],
   rows: readonly DrilledProcess[],
@@ -126,7 +126,7 @@ export function readCut(
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
     throw new UsageError(
-      `${one.system.name} has no ${unknown || 'such part'}.${suggestion(unknown, known)}`,
+      `${one.system.name} has no ${unknown || 'such part'}.${suggestName(unknown, known)}`,
     );
   if (own.every(({ service, instance }) => names.includes(service) || names.includes(instance))) {
     throw new UsageError(`That is all of ${one.system.name}: a partition needs instances on both sides.`);

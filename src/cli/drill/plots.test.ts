@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { DrillReport } from '../../operations/control/index.ts';
-import { plotsOf } from './plots.ts';
+import { drillPlotsOf } from './plots.ts';
 
 const report: DrillReport = {
   ...{ drill: 'kill', summary: '', system: 'shop', startedAt: '', ok: true },
@@ -10,9 +10,9 @@ const report: DrillReport = {
 };
 
 it('ends the plots at the last sample, before the checks', () => {
-  expect(plotsOf(report).map(({ durationS }) => durationS)).toEqual([20, 20]);
+  expect(drillPlotsOf(report).map(({ durationS }) => durationS)).toEqual([20, 20]);
 });
 
 it("uses the drill's duration for the plots when there are no samples", () => {
-  expect(plotsOf({ ...report, figures: [] }).map(({ durationS }) => durationS)).toEqual([30, 30]);
+  expect(drillPlotsOf({ ...report, figures: [] }).map(({ durationS }) => durationS)).toEqual([30, 30]);
 });

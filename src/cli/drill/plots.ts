@@ -1,8 +1,8 @@
 import type { Timeline, TimelineSeries } from '../../foundation/telemetry/index.ts';
-import type { DrillReport, Step } from '../../operations/control/index.ts';
+import type { DrillReport, DrillStep } from '../../operations/control/index.ts';
 
 /** Plots client latency and throughput up to the start of the checks, with marks for faults and recovery. */
-export function plotsOf(report: DrillReport): readonly Timeline[] {
+export function drillPlotsOf(report: DrillReport): readonly Timeline[] {
   const { drill, system, figures, steps } = report;
   const series = (name: string, read: (at: (typeof figures)[number]) => number): TimelineSeries => ({
     name,
@@ -10,7 +10,7 @@ export function plotsOf(report: DrillReport): readonly Timeline[] {
       .map((each) => ({ atS: each.atS - each.forMs / 2000, value: read(each) }))
       .filter(({ value }) => value > 0),
   });
-  const timesOf = (type: Step['type']): readonly number[] =>
+  const timesOf = (type: DrillStep['type']): readonly number[] =>
     steps.filter((step) => step.type === type).map(({ atS }) => atS);
   const shape = {
     durationS: figures.at(-1)?.atS ?? report.durationS,

@@ -2,8 +2,8 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadCharts } from '../../foundation/telemetry/index.ts';
 import type { DrillReport } from '../../operations/control/index.ts';
-import { plotsOf } from './plots.ts';
-import { type Outcome, outcomeOf, statsText } from './verdict.ts';
+import { drillPlotsOf } from './plots.ts';
+import { type CheckOutcome, checkOutcomeOf, statsText } from './verdict.ts';
 
 /**
  * Stores the latest report of a drill and system as HTML and JSON, and resolves to the page's path. If that
@@ -14,7 +14,7 @@ export async function writeReport(dataFolder: string, report: DrillReport): Prom
   const name = `${report.system}-${report.drill}`;
   const { drawTimeline } = await loadCharts();
   mkdirSync(folder, { recursive: true });
-  const pictures = plotsOf(report).map((plot) => {
+  const pictures = drillPlotsOf(report).map((plot) => {
     // Each chart is a separate document, because two inline SVGs would share their ids.
     const source = Buffer.from(drawTimeline(plot)).toString('base64');
     return `<img alt="${escaped(plot.description)}" src="data:image/svg+xml;base64,${source}">`;
@@ -61,7 +61,7 @@ function pageOf(report: DrillReport, plots: readonly string[]): string {
   const { drill, system, summary, startedAt, ok, checks, steps, firstErrors } = report;
   const title = `${drill} of ${system}`;
   const checkRows = checks.map((check) => {
-    const { outcome, why } = outcomeOf(check);
+    const { outcome, why } = checkOutcomeOf(check);
     const word = mark(outcome, outcome);
     const lines = why.length === 0 ? '' : `<pre>${escaped(why.join('\n'))}</pre>`;
     return `<tr><th scope="row">${escaped(check.name)}</th><td>${word}${lines}</td></tr>`;
@@ -92,7 +92,7 @@ function pageOf(report: DrillReport, plots: readonly string[]): string {
   ].join('\n');
 }
 
-function mark(outcome: Outcome, word: string): string {
+function mark(outcome: CheckOutcome, word: string): string {
   return `<span class="${outcome.replace(' ', '-')}">${word}</span>`;
 }
 

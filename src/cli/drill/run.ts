@@ -1,12 +1,18 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { describeError, HoldfastError, must } from '../../foundation/std/index.ts';
-import type { ClientSample, DrillEvent, DrillReport, Phase, Step } from '../../operations/control/index.ts';
+import type {
+  ClientSample,
+  DrillEvent,
+  DrillPhase,
+  DrillReport,
+  DrillStep,
+} from '../../operations/control/index.ts';
 import type { Check, Clients } from '../../operations/topology/index.ts';
 import { ClientStats } from './client-stats.ts';
 import type { Drill } from './drill.ts';
 import { limits } from './limits.ts';
 import { DrillTarget, type DrillTargetOptions } from './target.ts';
-import { outcomeOf, truncateCheck } from './verdict.ts';
+import { checkOutcomeOf, truncateCheck } from './verdict.ts';
 
 export interface DrillOptions extends Omit<DrillTargetOptions, 'ending' | 'say'> {
   readonly drill: Drill;
@@ -58,7 +64,7 @@ class RunningDrill {
   readonly #startedAtMs = Date.now();
   readonly #startMs = performance.now();
   readonly #stats = new ClientStats(this.#startMs);
-  readonly #steps: Step[] = [];
+  readonly #steps: DrillStep[] = [];
   readonly #samples: (ClientSample & { readonly atS: number })[] = [];
   #clients: Promise<Clients> | undefined;
   /** Chains the event requests, so that they arrive in order. */
@@ -231,7 +237,7 @@ class RunningDrill {
       startedAt: new Date(this.#startedAtMs).toISOString(),
       durationS: this.#atS,
       // Without a successful operation the checks prove nothing. An unchecked guarantee may be violated.
-      ok: operations > errors && checks.every((check) => outcomeOf(check).outcome === 'kept'),
+      ok: operations > errors && checks.every((check) => checkOutcomeOf(check).outcome === 'kept'),
       operations,
       errors,
       firstErrors,
@@ -253,7 +259,7 @@ class RunningDrill {
     this.#emit({ type: 'figures', ...sample });
   }
 
-  #phase(phase: Phase): void {
+  #phase(phase: DrillPhase): void {
     this.#emit({ type: 'phase', phase });
   }
 

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Fault } from '../../foundation/host/index.ts';
 import { HoldfastError, keyHeader, must } from '../../foundation/std/index.ts';
-import type { Action, FaultPlan, ProcessList, ProcessRow } from '../../operations/control/index.ts';
+import type { FaultPlan, ProcessAction, ProcessList, ProcessRow } from '../../operations/control/index.ts';
 import type { CommandContext, ResolvedSystem } from '../../operations/topology/index.ts';
 import type { DrillClient } from '../up/driver/control-client.ts';
 import { loopback } from '../up/options.ts';
@@ -109,7 +109,7 @@ export class DrillTarget {
   }
 
   /** Applies an action to services or instances, as the command of that name does. Throws if it fails. */
-  async act(action: Action, names: readonly string[]): Promise<void> {
+  async act(action: ProcessAction, names: readonly string[]): Promise<void> {
     this.#options.ending.throwIfAborted();
     const { results } = await this.#options.client.drills.act({ action, names });
     const failed = results.find(({ ok }) => !ok);

@@ -1,7 +1,7 @@
 import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { ResolvedSystem } from '../../operations/topology/index.ts';
 import type { Drill } from './drill.ts';
-import { needs, waitFor } from './engine-drills.ts';
+import { requiresEngine, waitForEngineNodes } from './engine-drills.ts';
 import { limits } from './limits.ts';
 import type { DrillTarget } from './target.ts';
 
@@ -33,13 +33,19 @@ export const transactionDrills: readonly Drill[] = [
     summary: 'kill -9 of the PostgreSQL primary between prepare and commit',
     ...common,
     engine: 'postgres',
-    isFor: (system, topology) => hasTransactions(system) && needs('postgres').isFor(system, topology),
+    isFor: (system, topology) =>
+      hasTransactions(system) && requiresEngine('postgres').isFor(system, topology),
     async run(target) {
-      const [primary = ''] = await waitFor(target, 'postgres', 'primary', (names) => names.length > 0);
+      const [primary = ''] = await waitForEngineNodes(
+        target,
+        'postgres',
+        'primary',
+        (names) => names.length > 0,
+      );
       const promotion = () =>
-        waitFor(target, 'postgres', 'primary', ([name = primary]) => name !== primary);
+        waitForEngineNodes(target, 'postgres', 'primary', ([name = primary]) => name !== primary);
       await interrupt(target, () => kill(target, [primary]), promotion);
-      await waitFor(target, 'postgres', 'replica', (names) => names.includes(primary));
+      await waitForEngineNodes(target, 'postgres', 'replica', (names) => names.includes(primary));
     },
   },
 ];

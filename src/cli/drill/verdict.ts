@@ -1,21 +1,22 @@
 import type { DrillReport } from '../../operations/control/index.ts';
 import type { Check } from '../../operations/topology/index.ts';
-import type { Output } from '../terminal/output.ts';
-import { duration } from '../up/core/describe.ts';
+import type { TerminalOutput } from '../terminal/output.ts';
+import { formatDuration } from '../up/core/describe.ts';
 import { limits } from './limits.ts';
 
 /** `1,204 operations, no errors, longest stall 0.4 s` */
 export function statsText({ operations, errors, longestStallMs }: DrillReport): string {
   const wrong =
     errors === 0 ? 'no errors' : errors === 1 ? '1 error' : `${errors.toLocaleString('en')} errors`;
-  return `${operations.toLocaleString('en')} operations, ${wrong}, longest stall ${duration(longestStallMs)}`;
+  const stall = formatDuration(longestStallMs);
+  return `${operations.toLocaleString('en')} operations, ${wrong}, longest stall ${stall}`;
 }
 
-export type Outcome = 'kept' | 'broken' | 'not judged';
+export type CheckOutcome = 'kept' | 'broken' | 'not judged';
 
 /** Returns the outcome of a check, with lines that explain it unless it passed. */
-export function outcomeOf({ notJudged, counterExample }: Check): {
-  readonly outcome: Outcome;
+export function checkOutcomeOf({ notJudged, counterExample }: Check): {
+  readonly outcome: CheckOutcome;
   readonly why: readonly string[];
 } {
   if (notJudged !== undefined) return { outcome: 'not judged', why: [notJudged] };
@@ -35,14 +36,14 @@ export function truncateCheck(check: Check): Check {
  * Formats the verdict: the result, the statistics, operator actions during the drill, and each guarantee with
  * its counterexample.
  */
-export function verdictLines(out: Output, report: DrillReport): string[] {
+export function verdictLines(out: TerminalOutput, report: DrillReport): string[] {
   const word = report.ok ? out.paint('32', 'passed') : out.paint('31', 'FAILED');
   const width = Math.max(...report.checks.map(({ name }) => name.length));
   return [
     `  ${word}  ${statsText(report)}`,
     ...report.steps.flatMap(({ type, text }) => (type === 'by-hand' ? `    ${text}` : [])),
     ...report.checks.flatMap((check) => {
-      const { outcome, why } = outcomeOf(check);
+      const { outcome, why } = checkOutcomeOf(check);
       const colour = outcome === 'broken' ? '31' : '33';
       const word = outcome === 'kept' ? outcome : out.paint(colour, outcome.toUpperCase());
       return [`    ${check.name.padEnd(width)}  ${word}`, ...why.map((line) => `      ${line}`)];

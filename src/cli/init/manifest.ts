@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type ProjectFiles, packageFolder } from './project.ts';
 
 /** The parts of a package.json that `init` reads and writes. */
-export interface Manifest {
+export interface ProjectPackageJson {
   readonly name: string;
   readonly private: boolean;
   readonly type: string;
@@ -20,7 +20,11 @@ const shopTests = [
 ];
 
 /** The package.json of a new project: what its files import, at the versions that Holdfast is tested with. */
-export function manifestFor(folderName: string, files: ProjectFiles, source: string): Manifest {
+export function packageJsonFor(
+  folderName: string,
+  files: ProjectFiles,
+  source: string,
+): ProjectPackageJson {
   const versions = dependenciesIn(packageFolder);
   const pinned = (names: readonly string[]): Record<string, string> =>
     Object.fromEntries(Object.entries(versions).filter(([name]) => names.includes(name)));
@@ -64,6 +68,8 @@ function importsOf(files: ProjectFiles, isChosen: (name: string) => boolean): st
 
 function dependenciesIn(folder: string): Readonly<Record<string, string>> {
   const file = join(folder, 'package.json');
-  const manifest = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Partial<Manifest>) : {};
+  const manifest = existsSync(file)
+    ? (JSON.parse(readFileSync(file, 'utf8')) as Partial<ProjectPackageJson>)
+    : {};
   return { ...manifest.devDependencies, ...manifest.dependencies };
 }

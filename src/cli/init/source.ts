@@ -11,7 +11,7 @@ const archive = 'vendor/holdfast.tgz';
  * `files`. It is never a version, because the npm package of this name is a different one. A copy in the
  * project installs with every package manager, and inside an image build. A git checkout is linked instead.
  */
-export function addOwnSource(files: ProjectFiles): string {
+export function addHoldfastDependency(files: ProjectFiles): string {
   if (!packageFolder.includes(`${sep}node_modules${sep}`)) return `file:${resolve(packageFolder)}`;
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-init-'));
   try {

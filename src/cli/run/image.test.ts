@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { folderWith } from '../../foundation/typescript/testing/index.ts';
 import { resolveTopology } from '../../operations/topology/index.ts';
-import { imageBuild, imageFiles, imageWarnings, isReplaceable } from './image.ts';
+import { imageBuild, imageFiles, imageWarnings, isImageFileReplaceable } from './image.ts';
 
 const home = fileURLToPath(new URL('../../../templates', import.meta.url));
 const topologyOf = (command) => resolveTopology({ services: { legacy: { command, instances: 2 } } });
@@ -57,10 +57,10 @@ describe.each([
   it("replaces the Dockerfile of `init`, and warns about one of the user's own", () => {
     const project = join(workspace(), 'apps/api');
     copyFileSync(join(home, 'Dockerfile'), join(project, 'Dockerfile'));
-    expect(isReplaceable(project, 'Dockerfile')).toBe(true);
+    expect(isImageFileReplaceable(project, 'Dockerfile')).toBe(true);
 
     writeFileSync(join(project, 'Dockerfile'), 'FROM node');
-    expect(isReplaceable(project, 'Dockerfile')).toBe(false);
+    expect(isImageFileReplaceable(project, 'Dockerfile')).toBe(false);
     expect(imageBuild(project)).toBe('.');
     expect(imageWarnings(project, topologyOf('node app.js'))[0]).toContain(
       "without the workspace's packages",

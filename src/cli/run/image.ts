@@ -31,7 +31,7 @@ export function imageFiles(home: string): Map<string, string> {
 }
 
 /** A Dockerfile that `init` wrote and nobody has changed may be replaced by the one for a workspace. */
-export function isReplaceable(home: string, name: string): boolean {
+export function isImageFileReplaceable(home: string, name: string): boolean {
   const file = join(home, name);
   if (!existsSync(file)) return true;
   return (

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fillPlaceholders, type LaunchSettings, type Topology } from '../../operations/topology/index.ts';
 import { limits } from '../limits.ts';
-import { launch } from '../up/driver/launch.ts';
+import { launchProcess } from '../up/driver/launch.ts';
 import { assignPorts } from '../up/driver/ports.ts';
 import { loopback } from '../up/options.ts';
 
@@ -31,7 +31,7 @@ export async function warmCompileCache(topology: Topology, workingFolder: string
   };
   const stops: (() => Promise<unknown>)[] = [];
   for (const spec of fillPlaceholders(placed, { host: loopback, dataFolder })) {
-    const child = launch(spec, settings);
+    const child = launchProcess(spec, settings);
     for (const stream of [child.stdout, child.stderr]) stream?.resume();
     const timer = setTimeout(() => child.kill('SIGKILL'), limits.databaseStartMs);
     const exited = once(child, 'exit');

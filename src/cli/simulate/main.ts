@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { loadScenario, scenarioAt, withSimulation } from '../../operations/scenario/index.ts';
+import { loadScenario, scenarioFromFile, withSimulation } from '../../operations/scenario/index.ts';
 import { loadTopology, type ScenarioSource } from '../../operations/topology/index.ts';
 import {
   OldReleaseFails,
@@ -11,14 +11,14 @@ import {
   type Simulation,
   SimulationFailure,
 } from '../../verification/simulate/index.ts';
-import { type Report, stopMessage, type WorkerInstruction, type WorkerTask } from './wire.ts';
+import { stopMessage, type WorkerInstruction, type WorkerReport, type WorkerTask } from './wire.ts';
 
 // A signal to the process group reaches the workers too. The command then gives them no further seed,
 // and they remove their databases.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
 
 /** Resolves to null if the command is gone. */
-function exchange(report: Report): Promise<WorkerInstruction> {
+function exchange(report: WorkerReport): Promise<WorkerInstruction> {
   return new Promise((resolve) => {
     const settle = (message: unknown = null): void => {
       process.off('message', settle).off('disconnect', settle);
@@ -90,7 +90,7 @@ async function fallBackToOldScenario(error: unknown): Promise<void> {
 
 const [task] = (await once(process, 'message')) as [WorkerTask];
 try {
-  const source = task.file === undefined ? await scenarioIn(task.configFile) : scenarioAt(task.file);
+  const source = task.file === undefined ? await scenarioIn(task.configFile) : scenarioFromFile(task.file);
   await simulate(source).catch(fallBackToOldScenario);
 } catch (error) {
   const isExplained = error instanceof SimulationFailure || error instanceof HoldfastError;

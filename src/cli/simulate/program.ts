@@ -4,7 +4,7 @@ import type { WorkerTask } from './wire.ts';
 
 const programFlags = ['program', 'migrate', 'schema', 'openapi', 'requests'] as const;
 
-export const quoted = (text: string): string =>
+export const shellQuote = (text: string): string =>
   /^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 
 /** The task of `--program`, which needs no config. Returns undefined without that flag. */
@@ -26,8 +26,8 @@ export function programTask({ args: [scenario], options, folder }: Invocation): 
 
   const command = [
     'npx holdfast simulate',
-    scenario && quoted(scenario),
-    ...given.map((flag) => `--${flag} ${quoted(options[flag] ?? '')}`),
+    scenario && shellQuote(scenario),
+    ...given.map((flag) => `--${flag} ${shellQuote(options[flag] ?? '')}`),
     postgres && '--postgres <url>',
   ];
   return {

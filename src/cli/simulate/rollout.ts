@@ -1,6 +1,6 @@
-import { checkOut } from '../../operations/releases/index.ts';
+import { checkOutRelease } from '../../operations/releases/index.ts';
 import { type Invocation, UsageError } from '../invocation.ts';
-import { quoted } from './program.ts';
+import { shellQuote } from './program.ts';
 import type { WorkerTask } from './wire.ts';
 
 /** Turns the tasks into rollouts, if `--from` is given. The copy of the old release ends with the process. */
@@ -19,11 +19,11 @@ export function withOlderRelease(
       '--from plays random seeds, and does not explore. Run the exploration without it.',
     );
 
-  const older = checkOut(from, folder, configFile);
+  const older = checkOutRelease(from, folder, configFile);
   if (older.warning !== undefined) err.line(`Warning: ${older.warning}`);
   return tasks.map((task) => ({
     ...task,
     olderConfig: older.configFile,
-    command: `${task.command} --from ${quoted(from)}`,
+    command: `${task.command} --from ${shellQuote(from)}`,
   }));
 }

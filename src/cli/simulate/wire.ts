@@ -38,7 +38,7 @@ export type WorkerInstruction = ExploreInstruction | number | null;
 /** Sent at any time, it ends an exploration early. */
 export const stopMessage = 'stop';
 
-export type Report =
+export type WorkerReport =
   | { readonly type: 'ready'; readonly warning?: string | undefined }
   | { readonly type: 'explored'; readonly exploration: Exploration | undefined }
   | { readonly type: 'passed'; readonly result: SeedResult }

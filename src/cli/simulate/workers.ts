@@ -3,13 +3,13 @@ import { failuresOf, simulateLimits, type Tally } from '../../verification/simul
 import { limits } from '../limits.ts';
 import {
   type ExploreInstruction,
-  type Report,
   stopMessage,
   type WorkerInstruction,
+  type WorkerReport,
   type WorkerTask,
 } from './wire.ts';
 
-export interface Schedule extends Pick<ExploreInstruction, 'explore' | 'replay'> {
+export interface SeedSchedule extends Pick<ExploreInstruction, 'explore' | 'replay'> {
   /** The first seed, which exploration uses too. */
   readonly first: number;
   readonly count: number;
@@ -19,7 +19,7 @@ export interface Schedule extends Pick<ExploreInstruction, 'explore' | 'replay'>
 
 interface PoolOptions {
   readonly task: WorkerTask;
-  readonly schedule: Schedule;
+  readonly schedule: SeedSchedule;
   /** Receives the exploration and the seeds that pass. */
   readonly tally: Tally;
   readonly stopped: AbortSignal;
@@ -97,7 +97,7 @@ export class WorkerPool {
     let orderCount = 0;
     let hasRoom = true;
 
-    worker.on('message', async (report: Report) => {
+    worker.on('message', async (report: WorkerReport) => {
       if (report.type === 'ready' && report.warning !== undefined) tally.notes.add(report.warning);
       if (report.type === 'explored') tally.exploration = report.exploration;
       if (report.type === 'passed') {

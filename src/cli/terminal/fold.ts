@@ -22,7 +22,7 @@ export function wrapLine(line: string, columns: number): readonly string[] {
   for (const { 0: word, index } of line.matchAll(words)) {
     const blanks = line.slice(end, index);
     end = index + word.length;
-    if (current.trim() !== '' && widthOf(current + blanks + word) > columns) {
+    if (current.trim() !== '' && visibleWidthOf(current + blanks + word) > columns) {
       lines.push(current);
       current = ' '.repeat(indent) + word;
     } else {
@@ -33,6 +33,6 @@ export function wrapLine(line: string, columns: number): readonly string[] {
 }
 
 /** Returns the visible width, without colour codes. */
-export function widthOf(text: string): number {
+export function visibleWidthOf(text: string): number {
   return stripVTControlCharacters(text).length;
 }

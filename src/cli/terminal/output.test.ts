@@ -1,7 +1,7 @@
 import { Writable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { Output } from './output.ts';
+import { TerminalOutput } from './output.ts';
 
 class Reader extends Writable {
   readonly chunks: string[] = [];
@@ -20,23 +20,23 @@ class Reader extends Writable {
   }
 }
 
-describe('Output', () => {
+describe('TerminalOutput', () => {
   it('emits colour codes only when colour is enabled', () => {
-    expect(new Output(new Reader(), { colour: true }).paint('31', 'a')).toBe('\x1b[31ma\x1b[0m');
-    expect(new Output(new Reader(), { colour: false }).bold('a')).toBe('a');
+    expect(new TerminalOutput(new Reader(), { colour: true }).paint('31', 'a')).toBe('\x1b[31ma\x1b[0m');
+    expect(new TerminalOutput(new Reader(), { colour: false }).bold('a')).toBe('a');
   });
 
   it('strips terminal control sequences other than colours', () => {
     const reader = new Reader();
-    new Output(reader, { colour: true }).line('a\x1b[2J\x1b]0;title\x07b\n\x1b[31mc');
+    new TerminalOutput(reader, { colour: true }).line('a\x1b[2J\x1b]0;title\x07b\n\x1b[31mc');
     expect(reader.chunks).toEqual(['a]0;titleb\n\x1b[31mc\x1b[0m\n']);
   });
 
   it('wraps lines on a terminal, but not on a pipe', () => {
     const text = 'a line that is longer than this terminal is wide';
-    const output = (isTTY: boolean): [Reader, Output] => {
+    const output = (isTTY: boolean): [Reader, TerminalOutput] => {
       const reader = Object.assign(new Reader(), { isTTY, columns: 30 });
-      return [reader, new Output(reader, { colour: false })];
+      return [reader, new TerminalOutput(reader, { colour: false })];
     };
     const [screen, atTerminal] = output(true);
     atTerminal.line(text);
@@ -55,7 +55,7 @@ describe('Output', () => {
 
   it('stops writing without an error after EPIPE', async () => {
     const reader = new Reader();
-    const output = new Output(reader, { colour: false, lossy: true });
+    const output = new TerminalOutput(reader, { colour: false, lossy: true });
     output.line('one');
     reader.destroy(new Error('EPIPE'));
     await expect.poll(() => output.open).toBe(false);
@@ -65,7 +65,7 @@ describe('Output', () => {
 
   it('drops lines for a stalled reader, and reports how many', () => {
     const reader = new Reader();
-    const output = new Output(reader, { colour: false, lossy: true });
+    const output = new TerminalOutput(reader, { colour: false, lossy: true });
     reader.stalled = true;
     const line = 'x'.repeat(limits.outputQueueBytesMax / 4);
     for (let count = 0; count < 100; count++) output.line(line);

@@ -1,11 +1,11 @@
 import type { Writable } from 'node:stream';
 import { limits } from '../limits.ts';
-import { widthOf, wrapLine } from './fold.ts';
-import { esc, safeLine } from './safe-line.ts';
+import { visibleWidthOf, wrapLine } from './fold.ts';
+import { escapeCharacter, sanitizeLine } from './safe-line.ts';
 
 type Terminal = Writable & { readonly isTTY?: boolean; readonly columns?: number };
 
-export interface OutputOptions {
+export interface TerminalOutputOptions {
   readonly colour: boolean;
   /**
    * Drops lines for a slow reader instead of buffering them. The processes of `up` do not wait for a
@@ -18,14 +18,14 @@ export interface OutputOptions {
  * An output stream. A closed reader (EPIPE, a closed terminal) is not an error: the supervisor keeps running
  * without one.
  */
-export class Output {
+export class TerminalOutput {
   readonly colour: boolean;
   readonly #stream: Terminal;
   readonly #lossy: boolean;
   #open = true;
   #skipped = 0;
 
-  constructor(stream: Terminal, { colour, lossy = false }: OutputOptions) {
+  constructor(stream: Terminal, { colour, lossy = false }: TerminalOutputOptions) {
     this.#stream = stream;
     this.#lossy = lossy;
     this.colour = colour;
@@ -71,19 +71,19 @@ export class Output {
 
   /** Prints sanitized lines without wrapping, for text that users copy or programs read. */
   exact(text: string): void {
-    const safe = text.split('\n').map((each) => safeLine(each, this.colour));
+    const safe = text.split('\n').map((each) => sanitizeLine(each, this.colour));
     this.write(`${safe.join('\n')}\n`);
   }
 
   /** Prints one sanitized, wrapped line, with the prefix before each part. */
   beside(prefix: string, text: string): string {
-    const safe = safeLine(text, this.colour);
-    const room = Math.max(this.columns - widthOf(prefix), limits.lastColumnMin);
+    const safe = sanitizeLine(text, this.colour);
+    const room = Math.max(this.columns - visibleWidthOf(prefix), limits.lastColumnMin);
     const lines = this.terminal ? wrapLine(safe, room) : [safe];
     return lines.map((line) => `${prefix}${line}\n`).join('');
   }
 
-  /** Writes text unchanged. Output of another program must pass through `safeLine` first. */
+  /** Writes text unchanged. Output of another program must pass through `sanitizeLine` first. */
   write(text: string): void {
     if (!this.#open) return;
     if (this.#lossy && this.#stream.writableLength > limits.outputQueueBytesMax) {
@@ -118,7 +118,7 @@ export class Output {
 
   /** Colours the text, if colours are enabled. `code` is an SGR code: 31 is red. */
   paint(code: string, text: string): string {
-    return this.colour ? `${esc}[${code}m${text}${esc}[0m` : text;
+    return this.colour ? `${escapeCharacter}[${code}m${text}${escapeCharacter}[0m` : text;
   }
 }
 
@@ -126,14 +126,14 @@ export class Output {
 export function standardOutputs(
   env: NodeJS.ProcessEnv,
   options: { readonly lossy: boolean },
-): { readonly out: Output; readonly err: Output } {
+): { readonly out: TerminalOutput; readonly err: TerminalOutput } {
   const colours = (stream: Terminal): boolean => {
     if (env.NO_COLOR !== undefined && env.NO_COLOR !== '') return false;
     if (env.FORCE_COLOR !== undefined) return env.FORCE_COLOR !== '0';
     return stream.isTTY === true && env.TERM !== 'dumb';
   };
   return {
-    out: new Output(process.stdout, { ...options, colour: colours(process.stdout) }),
-    err: new Output(process.stderr, { ...options, colour: colours(process.stderr) }),
+    out: new TerminalOutput(process.stdout, { ...options, colour: colours(process.stdout) }),
+    err: new TerminalOutput(process.stderr, { ...options, colour: colours(process.stderr) }),
   };
 }

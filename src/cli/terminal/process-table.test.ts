@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
 import type { ProcessRow } from '../../operations/control/index.ts';
-import { Output } from './output.ts';
+import { TerminalOutput } from './output.ts';
 import { processTable } from './process-table.ts';
 
 const since = '2030-01-01T00:00:00.000Z';
@@ -21,7 +21,7 @@ const plain: ProcessRow = {
 };
 
 function table(rows: readonly ProcessRow[], detailed = true): string[] {
-  return processTable(new Output(new PassThrough(), { colour: false }), rows, { detailed, wallMs });
+  return processTable(new TerminalOutput(new PassThrough(), { colour: false }), rows, { detailed, wallMs });
 }
 
 it('omits the zone and weight columns when the topology sets neither', () => {
@@ -53,7 +53,7 @@ it('omits the detail columns from the table of `up`', () => {
 
 it('wraps the problem column on a narrow terminal', () => {
   const terminal = Object.assign(new PassThrough(), { isTTY: true, columns: 80 });
-  const output = new Output(terminal, { colour: false });
+  const output = new TerminalOutput(terminal, { colour: false });
   const problem = 'exited with code 1, 3 times: no disk for toystore-catalog-1';
   const row = { ...plain, service: 'toystore-catalog', instance: 'toystore-catalog-1', problem };
   const lines = processTable(output, [row], { detailed: true, wallMs });

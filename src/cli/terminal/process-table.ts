@@ -1,6 +1,6 @@
 import type { ProcessRow, ProcessState } from '../../operations/control/index.ts';
-import type { Output } from './output.ts';
-import { type Column, tableLines } from './table.ts';
+import type { TerminalOutput } from './output.ts';
+import { type TableColumn, tableLines } from './table.ts';
 
 const paints: Readonly<Record<ProcessState, string>> = {
   starting: '33',
@@ -17,7 +17,7 @@ const paints: Readonly<Record<ProcessState, string>> = {
  * sets. Problems are always shown.
  */
 export function processTable(
-  output: Output,
+  output: TerminalOutput,
   rows: readonly ProcessRow[],
   options: { readonly detailed: boolean; readonly wallMs: number; readonly indent?: string },
 ): string[] {
@@ -27,7 +27,7 @@ export function processTable(
   const isRegistered = rows.some(({ host }) => host !== undefined);
   const uptime = ({ since }: ProcessRow): string =>
     since === '' ? '-' : formatAge(wallMs - Date.parse(since));
-  const columns: Column<ProcessRow>[] = [
+  const columns: TableColumn<ProcessRow>[] = [
     // This column can be dropped, because the instance's name starts with the service's.
     { title: 'service', value: (row) => row.service, spare: true },
     { title: 'instance', value: (row) => row.instance },

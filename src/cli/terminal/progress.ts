@@ -1,15 +1,15 @@
 import { limits } from '../limits.ts';
-import type { Output } from './output.ts';
-import { esc } from './safe-line.ts';
+import type { TerminalOutput } from './output.ts';
+import { escapeCharacter } from './safe-line.ts';
 
 /** Shows progress: a bar below the output on a terminal, and otherwise a line every 10 %. */
-export class Progress {
-  readonly #output: Output;
+export class ProgressBar {
+  readonly #output: TerminalOutput;
   #line = '';
   #shownMs = Number.NEGATIVE_INFINITY;
   #tenths = 0;
 
-  constructor(output: Output) {
+  constructor(output: TerminalOutput) {
     this.#output = output;
   }
 
@@ -44,10 +44,10 @@ export class Progress {
   }
 
   #draw(): void {
-    if (this.#line !== '') this.#output.write(`\r${esc}[K${this.#line}`);
+    if (this.#line !== '') this.#output.write(`\r${escapeCharacter}[K${this.#line}`);
   }
 
   #erase(): void {
-    if (this.#line !== '') this.#output.write(`\r${esc}[K`);
+    if (this.#line !== '') this.#output.write(`\r${escapeCharacter}[K`);
   }
 }

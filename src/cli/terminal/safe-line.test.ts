@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { safeLine } from './safe-line.ts';
+import { sanitizeLine } from './safe-line.ts';
 
-describe('safeLine', () => {
+describe('sanitizeLine', () => {
   it.each([
     ['plain text, ünïcode 🎈\tand tabs', true, 'plain text, ünïcode 🎈\tand tabs'],
     ['\x1b[31mred\x1b[0m', true, '\x1b[31mred\x1b[0m'],
@@ -11,6 +11,6 @@ describe('safeLine', () => {
     ['\x1b]0;title\x07x', true, ']0;titlex'],
     ['mm\x9b31m', true, 'mm31m'],
   ])('sanitises %j when colour is %s', (text, colour, expected) => {
-    expect(safeLine(text, colour)).toBe(expected);
+    expect(sanitizeLine(text, colour)).toBe(expected);
   });
 });

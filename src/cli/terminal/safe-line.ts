@@ -1,14 +1,17 @@
-export const esc = String.fromCharCode(27);
-const reset = `${esc}[0m`;
+export const escapeCharacter = String.fromCharCode(27);
+const reset = `${escapeCharacter}[0m`;
 
 /** A colour, any other control sequence (ECMA-48 5.4), or one control character other than a tab. */
-const controls = new RegExp(`${esc}\\[[0-9;:]*m|${esc}\\[[0-?]*[ -/]*[@-~]|[^\\P{Cc}\\t]`, 'gu');
+const controls = new RegExp(
+  `${escapeCharacter}\\[[0-9;:]*m|${escapeCharacter}\\[[0-?]*[ -/]*[@-~]|[^\\P{Cc}\\t]`,
+  'gu',
+);
 
 /**
  * Sanitizes one line of another program's output. Its colours are kept if colours are enabled, and all other
  * control sequences are removed.
  */
-export function safeLine(text: string, colour: boolean): string {
+export function sanitizeLine(text: string, colour: boolean): string {
   let coloured = false;
   const safe = text.replace(controls, (found) => {
     if (!colour || found.length === 1 || !found.endsWith('m')) return '';

@@ -1,20 +1,20 @@
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
-import { Output } from './output.ts';
-import { type Column, tableLines } from './table.ts';
+import { TerminalOutput } from './output.ts';
+import { type TableColumn, tableLines } from './table.ts';
 
 const rows = [
   { service: 'echo-a', pid: 7, note: '' },
   { service: 'b', pid: 12345, note: 'a long note' },
 ];
-const columns: Column<(typeof rows)[number]>[] = [
+const columns: TableColumn<(typeof rows)[number]>[] = [
   { title: 'service', value: (row) => row.service },
   { title: 'pid', value: (row) => row.pid, right: true },
   { title: 'note', value: (row) => row.note, paint: () => '31' },
 ];
 
 it('aligns columns without trailing whitespace', () => {
-  const output = new Output(new PassThrough(), { colour: false });
+  const output = new TerminalOutput(new PassThrough(), { colour: false });
   expect(tableLines(output, columns, rows)).toEqual([
     'service    pid  note',
     'echo-a       7',
@@ -23,6 +23,6 @@ it('aligns columns without trailing whitespace', () => {
 });
 
 it('colours the text of a cell, but not its padding', () => {
-  const output = new Output(new PassThrough(), { colour: true });
+  const output = new TerminalOutput(new PassThrough(), { colour: true });
   expect(tableLines(output, columns, rows)[2]).toBe('b        12345  \x1b[31ma long note\x1b[0m');
 });

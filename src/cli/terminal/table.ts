@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
-import type { Output } from './output.ts';
+import type { TerminalOutput } from './output.ts';
 
-export interface Column<Row> {
+export interface TableColumn<Row> {
   readonly title: string;
   readonly value: (row: Row) => string | number;
   /** Returns the SGR code of a cell: 31 is red. */
@@ -14,8 +14,8 @@ export interface Column<Row> {
 
 /** Formats rows in aligned columns, two spaces apart. There are no borders, so that `awk` can read it. */
 export function tableLines<Row>(
-  output: Output,
-  allColumns: readonly Column<Row>[],
+  output: TerminalOutput,
+  allColumns: readonly TableColumn<Row>[],
   rows: readonly Row[],
   indent = '',
 ): string[] {
@@ -44,7 +44,7 @@ export function tableLines<Row>(
 }
 
 /** Formats rows that are lists of texts. `titles` are separated by commas. */
-export function plainTable(output: Output, titles: string, rows: readonly string[][]): string[] {
+export function plainTable(output: TerminalOutput, titles: string, rows: readonly string[][]): string[] {
   const columns = titles
     .split(',')
     .map((title, at) => ({ title, value: (row: string[]) => row[at] ?? '' }));

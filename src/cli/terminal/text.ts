@@ -5,5 +5,5 @@ export const plural = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;
 
 /** Returns a sentence to append that suggests the nearest name, or lists all if none is near. */
-export const suggestion = (name: string, names: readonly string[]): string =>
+export const suggestName = (name: string, names: readonly string[]): string =>
   didYouMean(name, names) || ` There are: ${[...new Set(names)].join(', ')}.`;

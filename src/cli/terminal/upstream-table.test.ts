@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import type { EndpointState, UpstreamState } from '../../network/calls/index.ts';
-import { Output } from './output.ts';
+import { TerminalOutput } from './output.ts';
 import { upstreamLines } from './upstream-table.ts';
 
 const endpoint: EndpointState = {
@@ -33,7 +33,7 @@ const upstream: UpstreamState = {
   choices: [],
 };
 
-const plain = new Output(new PassThrough(), { colour: false });
+const plain = new TerminalOutput(new PassThrough(), { colour: false });
 const linesOf = (changes: Partial<UpstreamState>): string[] =>
   upstreamLines(plain, 'b-1', { ...upstream, ...changes });
 
@@ -75,7 +75,7 @@ describe('upstreamLines', () => {
     const ejected: EndpointState = { ...endpoint, id: 'a-2', use: 'ejected', why };
     const linesAt = (columns: number, instances: readonly EndpointState[]): string[] => {
       const terminal = Object.assign(new PassThrough(), { isTTY: true, columns });
-      const output = new Output(terminal, { colour: false });
+      const output = new TerminalOutput(terminal, { colour: false });
       const lines = upstreamLines(output, 'b-1', { ...upstream, instances });
       const [, table = ''] = lines
         .map((line) => output.beside('', line))

@@ -1,6 +1,6 @@
 import type { EndpointState, UpstreamState } from '../../network/calls/index.ts';
-import type { Output } from './output.ts';
-import { type Column, tableLines } from './table.ts';
+import type { TerminalOutput } from './output.ts';
+import { type TableColumn, tableLines } from './table.ts';
 
 const paints: Readonly<Record<EndpointState['use'], string>> = {
   preferred: '32',
@@ -12,14 +12,14 @@ const paints: Readonly<Record<EndpointState['use'], string>> = {
 };
 
 /** Formats one caller's view of one service: a summary line, then a row per instance. */
-export function upstreamLines(output: Output, caller: string, upstream: UpstreamState): string[] {
+export function upstreamLines(output: TerminalOutput, caller: string, upstream: UpstreamState): string[] {
   const { service, lookup, why, instances } = upstream;
   const head = `${output.bold(caller)} calls ${output.bold(service)}: ${summaryOf(upstream)}`;
   if (lookup === 'unreachable') return [head, `  It cannot be looked up: ${why}`];
   if (instances.length === 0) return [head, '  No instance is known.'];
   const hasZones = instances.some(({ zone }) => zone !== undefined);
   const hasWeights = instances.some(({ weight }) => weight !== 1);
-  const columns: Column<EndpointState>[] = [
+  const columns: TableColumn<EndpointState>[] = [
     { title: 'instance', value: (row) => row.id },
     { title: 'address', value: (row) => row.address, spare: true },
     { title: 'zone', value: (row) => row.zone ?? '-', hidden: !hasZones },

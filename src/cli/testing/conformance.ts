@@ -5,14 +5,14 @@ import { OpenApiValidator } from '../../application/api/testing/openapi/index.ts
 import { must, Prng } from '../../foundation/std/index.ts';
 import { pick, valueFor } from '../../verification/simulate/index.ts';
 
-export const seed = Number(process.env.SEED ?? 1);
+export const conformanceSeed = Number(process.env.SEED ?? 1);
 
 const rounds = 40;
 
 type Operation = OpenApiValidator['operations'][number];
 type Fields = Record<string, unknown>;
 
-export interface Subject {
+export interface ApiUnderTest {
   /** The base URL of the document's paths. */
   readonly url: string;
   /** Each request uses one of these header sets, such as the credentials of a user. */
@@ -44,9 +44,9 @@ const strangeBodies = ['', '{', '[]', 'null', '7', '{"__proto__":{}}'];
  * Sends generated requests to each documented operation, half of them damaged, and expects each response to
  * match the document and to be no server error. Returns the statuses that each operation has sent.
  */
-export async function checkConformance(api: Api, subject: Subject): Promise<Record<string, number[]>> {
+export async function checkConformance(api: Api, subject: ApiUnderTest): Promise<Record<string, number[]>> {
   const documented = new OpenApiValidator(openApi([api]));
-  const random = new Prng(seed);
+  const random = new Prng(conformanceSeed);
   const seen = new Map<string, unknown[]>();
   const statuses: Record<string, number[]> = {};
   for (let round = 0; round < rounds; round++) {
@@ -62,7 +62,7 @@ export async function checkConformance(api: Api, subject: Subject): Promise<Reco
       const { method } = operation;
       const response = await fetch(subject.url + target, { method, headers, body, redirect: 'manual' });
       const text = await textOf(response);
-      const what = `SEED=${seed} ${method} ${target} ${body}: ${response.status} ${text}`;
+      const what = `SEED=${conformanceSeed} ${method} ${target} ${body}: ${response.status} ${text}`;
       expect(documented.problemsOf(operation, response, text), what).toEqual([]);
       expect(response.status, what).toBeLessThan(500);
       if (response.ok && response.headers.get('content-type')?.startsWith('application/json'))

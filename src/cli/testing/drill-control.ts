@@ -1,9 +1,9 @@
 import type { Server } from 'node:http';
 import { type DrillClient, drillClient } from '../up/driver/control-client.ts';
 import { startControlServer } from '../up/driver/control-server.ts';
-import { Drills, type DrillsOptions } from '../up/driver/drills.ts';
-import { Fleet } from '../up/driver/fleet.ts';
-import { Injector } from '../up/driver/injector.ts';
+import { DrillCoordinator, type DrillCoordinatorOptions } from '../up/driver/drills.ts';
+import { ProcessFleet } from '../up/driver/fleet.ts';
+import { FaultInjector } from '../up/driver/injector.ts';
 
 const key = 'key';
 
@@ -17,11 +17,19 @@ export interface DrillControl {
   close(): void;
 }
 
-export async function startDrillControl(options: Partial<DrillsOptions> = {}): Promise<DrillControl> {
+export async function startDrillControl(
+  options: Partial<DrillCoordinatorOptions> = {},
+): Promise<DrillControl> {
   const said: string[] = [];
-  const fleet = new Fleet([], {} as never);
+  const fleet = new ProcessFleet([], {} as never);
   const say = (text: string): number => said.push(text);
-  const drills = new Drills({ fleet, injector: new Injector(key), refusal: undefined, say, ...options });
+  const drills = new DrillCoordinator({
+    fleet,
+    injector: new FaultInjector(key),
+    refusal: undefined,
+    say,
+    ...options,
+  });
   const nothing = async (): Promise<never> => Promise.reject(new Error('not asked for here'));
   const { server, port } = await startControlServer(key, {
     list: () => nothing() as never,

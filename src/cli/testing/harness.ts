@@ -6,7 +6,7 @@ import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
 import type { ProcessRow } from '../../operations/control/index.ts';
-import { runs } from '../up/driver/processes.ts';
+import { isProcessRunning } from '../up/driver/processes.ts';
 
 /** Runs real `holdfast` commands and processes in a temporary folder, with a config of fixtures. */
 
@@ -14,7 +14,7 @@ const bin = fileURLToPath(new URL('../bin.mjs', import.meta.url));
 const topology = new URL('../../operations/topology/index.ts', import.meta.url).href;
 const load = new URL('./fixture-load.ts', import.meta.url).href;
 const drill = new URL('./fixture-drill.ts', import.meta.url).href;
-export const fixture = new URL('./fixture-service.ts', import.meta.url).href;
+export const fixtureServiceUrl = new URL('./fixture-service.ts', import.meta.url).href;
 
 /** The timeout of every wait, which only a failure reaches. */
 export const waitMs = 20_000;
@@ -28,8 +28,8 @@ export const startMs = 60_000;
 export function configText(services: string, rest = ''): string {
   return [
     `import { defineConfig, defineSystem } from '${topology}';`,
-    `import { load } from '${load}';`,
-    `const main = new URL('${fixture}');`,
+    `import { fixtureLoad as load } from '${load}';`,
+    `const main = new URL('${fixtureServiceUrl}');`,
     'const pair = defineSystem({',
     "  name: 'pair',",
     "  summary: 'fixtures',",
@@ -75,7 +75,7 @@ export function systemConfigText(
   `;
 }
 
-export const twoServices = "'echo-a': { main, port: 0, instances: 2 }, 'echo-b': { main, port: 0 }";
+export const twoServicesConfig = "'echo-a': { main, port: 0, instances: 2 }, 'echo-b': { main, port: 0 }";
 
 export class TestFolder {
   readonly path = mkdtempSync(join(tmpdir(), 'holdfast-cli-'));
@@ -185,6 +185,6 @@ export class Cli {
 export async function untilExited(pids: readonly number[], timeoutMs: number): Promise<void> {
   expect(pids.length).toBeGreaterThan(0);
   await expect
-    .poll(() => pids.filter((pid) => runs(pid)), { timeout: timeoutMs, interval: 10 })
+    .poll(() => pids.filter((pid) => isProcessRunning(pid)), { timeout: timeoutMs, interval: 10 })
     .toEqual([]);
 }

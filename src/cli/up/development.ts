@@ -1,8 +1,8 @@
 import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { identityOf, type LaunchSettings, type ProcessSpec } from '../../operations/topology/index.ts';
-import type { Fleet } from './driver/fleet.ts';
-import { launch } from './driver/launch.ts';
+import type { ProcessFleet } from './driver/fleet.ts';
+import { launchProcess } from './driver/launch.ts';
 import { InspectorSession } from './inspect/inspection.ts';
 import { identityVariables } from './network.ts';
 import type { UpOptions } from './options.ts';
@@ -14,7 +14,7 @@ export interface DevelopmentMode {
   readonly specs: readonly ProcessSpec[];
   readonly inspection: InspectorSession | undefined;
   launch(spec: ProcessSpec, settings: LaunchSettings): ChildProcess;
-  watch(fleet: Fleet, say: (text: string) => void, isStopping: () => boolean): Promise<void>;
+  watch(fleet: ProcessFleet, say: (text: string) => void, isStopping: () => boolean): Promise<void>;
 }
 
 export async function prepareDevelopment(
@@ -40,7 +40,7 @@ export async function prepareDevelopment(
     specs: inspection?.specs ?? specs,
     inspection,
     launch(spec, settings) {
-      const child = launch(programOf(spec), settings, [
+      const child = launchProcess(programOf(spec), settings, [
         inspection?.extrasFor(spec) ?? {},
         routes?.extrasFor(spec) ?? {},
         { variables: identities.get(spec.service) ?? {} },
@@ -50,8 +50,8 @@ export async function prepareDevelopment(
     },
     async watch(fleet, say, isStopping) {
       if (!watch) return;
-      const { Watcher } = await import('./watch/watcher.ts');
-      new Watcher(fleet, { ...options, routes, say, isStopping }).start();
+      const { SourceWatcher } = await import('./watch/watcher.ts');
+      new SourceWatcher(fleet, { ...options, routes, say, isStopping }).start();
     },
   };
 }

@@ -8,14 +8,14 @@ import {
   tlsVariables,
 } from '../../foundation/tls/index.ts';
 import type { NetworkConfig, ProcessSpec } from '../../operations/topology/index.ts';
-import { openAuthority, provideIdentity } from '../certificates.ts';
+import { ensureServiceCertificate, openCertificateAuthority } from '../certificates.ts';
 import { unwritableFolderError } from './driver/data-folder.ts';
 import { loopback, type UpOptions } from './options.ts';
 
 type Variables = Record<string, string>;
 
 /** The address that a process listens on. The console stays on loopback: it can stop everything. */
-export function hostOf({ role }: Pick<ProcessSpec, 'role'>, network: NetworkConfig = {}): string {
+export function listenHostOf({ role }: Pick<ProcessSpec, 'role'>, network: NetworkConfig = {}): string {
   if (role === 'console' || role === 'engine') return loopback;
   return (role === 'gateway' ? network.gateway?.host : undefined) ?? network.host ?? loopback;
 }
@@ -59,7 +59,7 @@ export function identityVariables({ topology, dataFolder }: UpOptions, name: str
   if (topology.network?.serviceIdentity !== true) return {};
   const folder = join(dataFolder, 'identities', name);
   try {
-    provideIdentity(folder, name, openAuthority(join(dataFolder, 'tls')), 0o600);
+    ensureServiceCertificate(folder, name, openCertificateAuthority(join(dataFolder, 'tls')), 0o600);
   } catch (error) {
     throw unwritableFolderError(dataFolder, error);
   }
@@ -72,7 +72,7 @@ export function identityVariables({ topology, dataFolder }: UpOptions, name: str
 }
 
 /** Makes this process reach the processes of an `up` with that `up`'s certificate, if it has one. */
-export function joinCluster(
+export function useClusterCertificate(
   variables: Readonly<Variables> | undefined,
   processes: readonly Pick<ProcessSpec, 'role' | 'port'>[],
 ): void {

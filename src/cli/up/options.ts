@@ -25,7 +25,7 @@ export interface UpOptions extends Pick<Invocation, 'config' | 'dataFolder' | 'e
 }
 
 /** Explains why drills and `--break` may not inject faults here. Returns undefined if they may. */
-export function faultsRefusal({ topology, environment }: UpOptions): string | undefined {
+export function whyFaultsAreDisabled({ topology, environment }: UpOptions): string | undefined {
   if (topology.production) return 'This is a production topology: nothing is broken here on purpose.';
   if (topology.faults ?? environment.HOLDFAST_FAULTS !== 'off') return undefined;
   return 'Faults are off here: take `faults: false` out of the config, or unset HOLDFAST_FAULTS.';

@@ -2,53 +2,53 @@ import { flushCompileCache } from 'node:module';
 import { dirname } from 'node:path';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import {
-  type Action,
-  ask,
   consoleTokenOf,
   type DownResponse,
+  type ProcessAction,
   type ProcessEvent,
   type ProcessList,
-  urlOf,
+  processUrlOf,
+  requestJson,
 } from '../../operations/control/index.ts';
 import { enginesFolder } from '../../operations/engines/index.ts';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
 import { type LaunchSettings, telemetryVariables } from '../../operations/topology/index.ts';
 import { systemList } from '../drill/plan.ts';
-import { exitCodes, failure } from '../invocation.ts';
+import { commandError, exitCodes } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { processTable } from '../terminal/process-table.ts';
-import { duration, readyText, reportText, slowStartText, stoppedText } from './core/describe.ts';
+import { formatDuration, readyText, reportText, slowStartText, stoppedText } from './core/describe.ts';
 import { suggestedCommands } from './core/proposals.ts';
-import { isStartNoise } from './core/start-noise.ts';
+import { isRoutineStartupLine } from './core/start-noise.ts';
 import type { SupervisorReport } from './core/supervisor.ts';
 import type { DevelopmentMode } from './development.ts';
-import { actOnAll } from './driver/act.ts';
+import { applyActionToAll } from './driver/act.ts';
 import { type ControlOperations, startControlServer } from './driver/control-server.ts';
 import { logsFolderOf, unwritableFolderError } from './driver/data-folder.ts';
 import { runDemos } from './driver/demos.ts';
 import { startDrill } from './driver/drill-start.ts';
-import { Drills } from './driver/drills.ts';
-import { Ejector } from './driver/ejector.ts';
-import { Fleet, stopOrder } from './driver/fleet.ts';
-import { Guard } from './driver/guard.ts';
-import { Injector } from './driver/injector.ts';
-import { Log } from './driver/log.ts';
+import { DrillCoordinator } from './driver/drills.ts';
+import { InstanceEjector } from './driver/ejector.ts';
+import { ProcessFleet, stopOrder } from './driver/fleet.ts';
+import { OrphanWatchdog } from './driver/guard.ts';
+import { FaultInjector } from './driver/injector.ts';
+import { CombinedProcessLog } from './driver/log.ts';
 import { watchParents } from './driver/parents.ts';
 import { keepRunRecord, type RunRecord, writeRunRecord } from './driver/run-file.ts';
 import { onStopSignals, type StopSignal } from './driver/signals.ts';
-import { hostOf } from './network.ts';
-import { faultsRefusal, loopback, type UpOptions } from './options.ts';
+import { listenHostOf } from './network.ts';
+import { loopback, type UpOptions, whyFaultsAreDisabled } from './options.ts';
 
 /** One run of `up`. It wires the components together and decides when to shut down. */
 export class TopologyRun {
   readonly #options: UpOptions;
   readonly #record: RunRecord;
   readonly #development: DevelopmentMode;
-  readonly #log: Log;
-  readonly #guard = new Guard();
-  readonly #fleet: Fleet;
-  readonly #drills: Drills;
-  readonly #ejector: Ejector;
+  readonly #log: CombinedProcessLog;
+  readonly #guard = new OrphanWatchdog();
+  readonly #fleet: ProcessFleet;
+  readonly #drills: DrillCoordinator;
+  readonly #ejector: InstanceEjector;
   readonly #stopped = Promise.withResolvers<DownResponse>();
   #draining = false;
   #killed = false;
@@ -73,10 +73,10 @@ export class TopologyRun {
     this.#controlKey = controlKey;
     this.#token = environment.CONSOLE_TOKEN || consoleTokenOf(controlKey);
     const instances = specs.map(({ instance }) => instance);
-    this.#log = new Log(options.out, logsFolderOf(dataFolder), instances);
+    this.#log = new CombinedProcessLog(options.out, logsFolderOf(dataFolder), instances);
     const addressesOf = (role: ProcessSpec['role']): string[] =>
-      specs.filter((spec) => spec.role === role).map(urlOf);
-    const refusal = faultsRefusal(options);
+      specs.filter((spec) => spec.role === role).map(processUrlOf);
+    const refusal = whyFaultsAreDisabled(options);
     const clusterKey = environment.CLUSTER_KEY || controlKey;
     this.#settings = {
       host: loopback,
@@ -91,17 +91,17 @@ export class TopologyRun {
       workingFolder: dirname(options.configFile),
       environment,
     };
-    this.#fleet = new Fleet(specs, {
+    this.#fleet = new ProcessFleet(specs, {
       guard: this.#guard,
       launch: (spec) =>
-        development.launch(spec, { ...this.#settings, host: hostOf(spec, topology.network) }),
+        development.launch(spec, { ...this.#settings, host: listenHostOf(spec, topology.network) }),
       onOutput: ({ instance }, lines) => this.#log.lines(instance, lines, this.#toShow(lines)),
       report: (spec, report, reason) => this.#report(spec, report, reason),
       deregister: (spec, incarnation) => this.#deregister(spec, incarnation),
     });
-    this.#ejector = new Ejector(clusterKey);
-    const injector = new Injector(clusterKey);
-    this.#drills = new Drills({
+    this.#ejector = new InstanceEjector(clusterKey);
+    const injector = new FaultInjector(clusterKey);
+    this.#drills = new DrillCoordinator({
       fleet: this.#fleet,
       injector,
       refusal,
@@ -173,7 +173,7 @@ export class TopologyRun {
     const query = `incarnation=${encodeURIComponent(incarnation)}`;
     const path = `/v1/services/${service}/instances/${instance}?${query}`;
     const key = this.#settings.clusterKey;
-    ask({ port, key, path, method: 'DELETE', waitMs: limits.registryNoticeMaxMs }).catch(() => {});
+    requestJson({ port, key, path, method: 'DELETE', waitMs: limits.registryNoticeMaxMs }).catch(() => {});
   }
 
   /** Until the status table is printed, only lines that need attention are shown. Log files get all lines. */
@@ -181,7 +181,7 @@ export class TopologyRun {
     const { verbose, out } = this.#options;
     if (this.#shown || this.#draining || verbose) return lines;
     const options = { collector: this.#settings.collector, keepsPort: !out.terminal };
-    return lines.filter((line) => !isStartNoise(line, options));
+    return lines.filter((line) => !isRoutineStartupLine(line, options));
   }
 
   /** Opens the control server after the first process is spawned. No client needs it earlier. */
@@ -195,7 +195,7 @@ export class TopologyRun {
         if (who === 'operator') this.#remember('action', `${action} ${names.join(' ')}`);
         if (action === 'eject' || action === 'restore')
           return { results: await this.#ejector.act(chosen, action, this.#fleet) };
-        return { results: await actOnAll(chosen, action, this.#fleet.registry) };
+        return { results: await applyActionToAll(chosen, action, this.#fleet.registry) };
       },
       down: () => {
         this.#stop('Stopping (holdfast down).');
@@ -283,7 +283,9 @@ export class TopologyRun {
     this.#areSuggestionsDue = false;
     const { out, demo } = this.#options;
     out.line();
-    out.line(`All ${this.#fleet.members.length} are ready after ${duration(performance.now())}. Try:`);
+    out.line(
+      `All ${this.#fleet.members.length} are ready after ${formatDuration(performance.now())}. Try:`,
+    );
     for (const line of this.#suggestions()) out.exact(`  ${line}`);
     this.#showNextSteps();
     if (demo) void this.#runDemos();
@@ -309,7 +311,7 @@ export class TopologyRun {
       addressOf(service) {
         const spec = specs.find((each) => each.service === service);
         if (spec === undefined) throw new HoldfastError('not_found', `There is no ${service} here.`);
-        return urlOf(spec);
+        return processUrlOf(spec);
       },
       print: (line) => this.#log.own(line),
       isStopping: () => this.#draining,
@@ -374,9 +376,9 @@ export class TopologyRun {
 }
 
 /** Throws `failed_precondition` for an action that would not have its usual effect on an engine. */
-function checkEngineAction({ role, service, instance }: ProcessSpec, action: Action): void {
+function checkEngineAction({ role, service, instance }: ProcessSpec, action: ProcessAction): void {
   if (role !== 'engine') return;
   // SIGSTOP would freeze Patroni only: every PostgreSQL process leads a process group of its own.
   if (action === 'eject' || action === 'restore' || (action === 'pause' && service === 'postgres'))
-    throw failure(`${action} does not work on ${instance}: use stop or kill.`);
+    throw commandError(`${action} does not work on ${instance}: use stop or kill.`);
 }

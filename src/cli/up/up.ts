@@ -3,35 +3,37 @@ import { isClusterKey } from '../../foundation/cluster-key/index.ts';
 import { planEngines } from '../../operations/engines/index.ts';
 import { fillPlaceholders } from '../../operations/topology/index.ts';
 import { notRunningText } from '../commands/not-running.ts';
-import { failure } from '../invocation.ts';
+import { commandError } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { processTable } from '../terminal/process-table.ts';
 import { prepareDevelopment } from './development.ts';
-import { findRunning } from './driver/control-client.ts';
+import { findRunningSupervisor } from './driver/control-client.ts';
 import {
   clusterKeyRequirement,
   makeDataFolder,
   openClusterKey,
-  refuseHalfRestored,
+  refuseIncompleteRestore,
   unwritableFolderError,
 } from './driver/data-folder.ts';
 import { assignPorts } from './driver/ports.ts';
 import { processInfoOf } from './driver/processes.ts';
 import { claimFolder, type RunRecord, releaseFolder } from './driver/run-file.ts';
-import { hostOf, joinCluster, networkVariables } from './network.ts';
-import { faultsRefusal, loopback, type UpOptions } from './options.ts';
+import { listenHostOf, networkVariables, useClusterCertificate } from './network.ts';
+import { loopback, type UpOptions, whyFaultsAreDisabled } from './options.ts';
 import { TopologyRun } from './run.ts';
 
 /** Runs a topology on this machine until it is stopped. Resolves to the exit code. */
-export async function up(options: UpOptions): Promise<number> {
+export async function runTopology(options: UpOptions): Promise<number> {
   const { topology, environment, config, dataFolder } = options;
   if (topology.production && environment.HOLDFAST_FAULTS === 'on')
-    throw failure('A production topology refuses faults: unset HOLDFAST_FAULTS.');
-  const refusal = options.broken && faultsRefusal(options);
-  if (refusal !== undefined) throw failure(refusal);
+    throw commandError('A production topology refuses faults: unset HOLDFAST_FAULTS.');
+  const refusal = options.broken && whyFaultsAreDisabled(options);
+  if (refusal !== undefined) throw commandError(refusal);
   for (const name of ['CLUSTER_KEY', 'CLUSTER_KEY_SECONDARY', 'HOLDFAST_METRICS_TOKEN']) {
     if (environment[name] && !isClusterKey(environment[name]))
-      throw failure(`${name} in the environment must be ${clusterKeyRequirement}: set it so, or unset it.`);
+      throw commandError(
+        `${name} in the environment must be ${clusterKeyRequirement}: set it so, or unset it.`,
+      );
   }
 
   const variables = networkVariables(options);
@@ -46,15 +48,15 @@ export async function up(options: UpOptions): Promise<number> {
   };
 
   const claim = await claimFolder(dataFolder, record, async () => {
-    const found = await findRunning(dataFolder);
+    const found = await findRunningSupervisor(dataFolder);
     return found.kind === 'running' || found.kind === 'silent' || found.kind === 'locked';
   }).catch((error: unknown) => {
     throw unwritableFolderError(dataFolder, error);
   });
-  if (!claim.ok) throw failure(await takenText(options, claim.holder));
+  if (!claim.ok) throw commandError(await takenText(options, claim.holder));
 
   try {
-    refuseHalfRestored(dataFolder);
+    refuseIncompleteRestore(dataFolder);
     const controlKey = openClusterKey(dataFolder);
     const waitMs = claim.replaced === undefined ? 0 : limits.orphansWaitMaxMs;
     const engines = options.engines
@@ -65,14 +67,14 @@ export async function up(options: UpOptions): Promise<number> {
     const placed = await assignPorts(loopback, topology.processes, { config, waitMs, reserved });
     const filled = fillPlaceholders(placed, { host: loopback, dataFolder }, engines?.urlOf);
     const specs = [...(engines?.specs ?? []), ...filled];
-    for (const [host, there] of Map.groupBy(specs, (spec) => hostOf(spec, topology.network))) {
+    for (const [host, there] of Map.groupBy(specs, (spec) => listenHostOf(spec, topology.network))) {
       if (host === loopback) continue;
       await assignPorts(host, there, { config }).catch((error: Error) => {
-        throw failure(`On ${host}: ${error.message.replaceAll('\n', ' ')}`);
+        throw commandError(`On ${host}: ${error.message.replaceAll('\n', ' ')}`);
       });
     }
 
-    joinCluster(variables, specs);
+    useClusterCertificate(variables, specs);
     const secured = { ...options, environment: { ...environment, ...variables } };
     const development = await prepareDevelopment(options, specs);
     return await new TopologyRun(secured, controlKey, record, development).run();
@@ -83,7 +85,7 @@ export async function up(options: UpOptions): Promise<number> {
 
 /** Explains that another `up` has the data folder, and prints its processes if it responds. */
 async function takenText({ out, dataFolder }: UpOptions, { pid }: RunRecord): Promise<string> {
-  const found = await findRunning(dataFolder);
+  const found = await findRunningSupervisor(dataFolder);
   const remedy = 'or choose another --data.';
   if (found.kind === 'locked') return notRunningText(found, dataFolder);
   if (found.kind !== 'running') {

@@ -1,7 +1,7 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { type Fields, isObject } from './json.ts';
+import { isObject, type ObjectFields } from './json.ts';
 import { limits } from './limits.ts';
-import { type Path, pathOf, problemsOf, type Schema, type Validated } from './schema.ts';
+import { type FieldPath, fieldProblemsOf, issuePathOf, type Schema, type Validated } from './schema.ts';
 
 /** What zod and valibot add to an issue: the expected type, and the issues of each branch of a union. */
 interface Issue extends StandardSchemaV1.Issue {
@@ -19,7 +19,7 @@ export async function validateJson<T>(schema: Schema<unknown, T>, json: unknown)
   // Most schemas are synchronous and most values valid, and waiting would cost more than the validation.
   if (!('then' in first) && first.issues === undefined) return first;
   const { result } = await validateWithDates(schema, json, first);
-  return result.issues === undefined ? result : { problems: problemsOf(result.issues) };
+  return result.issues === undefined ? result : { problems: fieldProblemsOf(result.issues) };
 }
 
 /** Returns `json` with a `Date` wherever the schema takes or yields one. No transform affects the result. */
@@ -42,8 +42,8 @@ async function validateWithDates<T>(
   }
 }
 
-function datePathsOf(issue: Issue, parent: unknown): Path[] {
-  const path = pathOf(issue);
+function datePathsOf(issue: Issue, parent: unknown): FieldPath[] {
+  const path = issuePathOf(issue);
   const value = path.reduce((each, key) => (isObject(each) ? each[key as string] : undefined), parent);
   if (/\bdate\b/i.test(String(issue.expected)) && dateOf(value) !== undefined) return [path];
   const branches = Array.isArray(issue.errors) ? issue.errors : [issue.issues ?? []];
@@ -54,9 +54,9 @@ function datePathsOf(issue: Issue, parent: unknown): Path[] {
 }
 
 /** Copies each object on the paths once, so a long list of dates costs linear time. */
-function withDatesAt(value: unknown, paths: readonly Path[], depth: number): unknown {
+function withDatesAt(value: unknown, paths: readonly FieldPath[], depth: number): unknown {
   if (!isObject(value)) return dateOf(value) ?? value;
-  const copy = (Array.isArray(value) ? [...value] : { ...value }) as Fields;
+  const copy = (Array.isArray(value) ? [...value] : { ...value }) as ObjectFields;
   for (const [key, group] of Map.groupBy(paths, (path) => String(path[depth]))) {
     if (Object.hasOwn(copy, key)) copy[key] = withDatesAt(copy[key], group, depth + 1);
   }

@@ -4,7 +4,7 @@
  */
 import { toJson } from './json.ts';
 import type { Schema } from './schema.ts';
-import { partsOf, type SchemaNode } from './schema-node.ts';
+import { type SchemaNode, schemaDefinitionOf } from './schema-node.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -15,7 +15,7 @@ type Fields = Readonly<Record<string, unknown>>;
 export function withDefaults(schema: Schema | undefined, json: unknown): unknown {
   if (schema === undefined || typeof json !== 'object' || json === null) return json;
 
-  const parts = partsOf(schema);
+  const parts = schemaDefinitionOf(schema);
   const isTransformed =
     Array.isArray(parts.pipe) && parts.pipe.some(({ type }) => type.endsWith('transform'));
   if (isTransformed) return json;
@@ -45,7 +45,9 @@ function fieldSchemasOf(parts: SchemaNode, fields: Fields): Readonly<Record<stri
   const tag = parts.discriminator ?? parts.key;
   if (typeof tag !== 'string') return parts.shape ?? parts.entries ?? {};
 
-  const branches = (parts.options ?? []).map((option) => fieldSchemasOf(partsOf(option), fields));
+  const branches = (parts.options ?? []).map((option) =>
+    fieldSchemasOf(schemaDefinitionOf(option), fields),
+  );
   return branches.find(({ [tag]: schema }) => schema && outputOf(schema, fields[tag]) !== undefined) ?? {};
 }
 
@@ -58,7 +60,7 @@ function defaultOf(schema: SchemaNode): unknown {
 function hasDefault(schema: SchemaNode | undefined): boolean {
   if (schema === undefined) return false;
 
-  const parts = partsOf(schema);
+  const parts = schemaDefinitionOf(schema);
   if (parts.type === 'default' || parts.type === 'prefault') return true;
   if (parts.wrapped !== undefined && parts.default !== undefined) return true;
   return hasDefault(parts.innerType ?? parts.wrapped ?? (parts.type === 'pipe' ? parts.in : undefined));

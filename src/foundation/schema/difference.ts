@@ -1,13 +1,13 @@
 import { hasToJson, isObject, isPlainData } from './json.ts';
 import { limits } from './limits.ts';
-import type { Path } from './schema.ts';
+import type { FieldPath } from './schema.ts';
 
 /**
  * Returns the path of the first field in which `arrived` differs from `sent`. An object with `toJSON` may
  * arrive as the result of that method, and so may a `Date` unless `keepsDates` is set.
  */
-export function differenceOf(sent: unknown, arrived: unknown, keepsDates: boolean): Path | undefined {
-  const compare = (left: unknown, right: unknown, depth: number): Path | undefined => {
+export function differenceOf(sent: unknown, arrived: unknown, keepsDates: boolean): FieldPath | undefined {
+  const compare = (left: unknown, right: unknown, depth: number): FieldPath | undefined => {
     if (left === right || Object.is(left, right)) return undefined;
     if (!isObject(left) || depth > limits.depthMax) return [];
     if (

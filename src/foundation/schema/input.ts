@@ -3,7 +3,7 @@ import { differenceOf } from './difference.ts';
 import { isObject, toJson } from './json.ts';
 import { limits } from './limits.ts';
 import { toJsonQuickly } from './plain-json.ts';
-import { type FieldProblem, type Path, problemAt, type Schema } from './schema.ts';
+import { type FieldPath, type FieldProblem, problemAt, type Schema } from './schema.ts';
 
 export type EncodedInput<T> =
   | { readonly value: T; readonly json: unknown; readonly problems?: undefined }
@@ -64,7 +64,7 @@ function withDefaults(input: unknown, output: unknown): unknown {
 }
 
 /** The paths of the fields that only the input has. A path applies to every item of the arrays on it. */
-function extraFields(input: unknown, output: unknown, path: Path): Path[] {
+function extraFields(input: unknown, output: unknown, path: FieldPath): FieldPath[] {
   if (!isObject(input)) return [];
   const inner = (key: string | number): unknown => (isObject(output) ? output[key] : undefined);
   if (Array.isArray(input)) return input.flatMap((item, index) => extraFields(item, inner(index), path));
@@ -74,7 +74,7 @@ function extraFields(input: unknown, output: unknown, path: Path): Path[] {
   ]);
 }
 
-function without(json: unknown, path: Path): unknown {
+function without(json: unknown, path: FieldPath): unknown {
   if (!isObject(json)) return json;
   if (Array.isArray(json)) return json.map((item) => without(item, path));
   const entries = Object.entries(json).flatMap(([key, each]) => {

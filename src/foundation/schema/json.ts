@@ -26,9 +26,10 @@ export interface JsonConversion {
   readonly problems: readonly FieldProblem[];
 }
 
-export type Fields = Record<string, unknown>;
+export type ObjectFields = Record<string, unknown>;
 
-export const isObject = (value: unknown): value is Fields => typeof value === 'object' && value !== null;
+export const isObject = (value: unknown): value is ObjectFields =>
+  typeof value === 'object' && value !== null;
 
 export const hasToJson = (value: unknown): value is { toJSON(): unknown } =>
   isObject(value) && typeof value.toJSON === 'function' && !ArrayBuffer.isView(value);
@@ -50,8 +51,8 @@ export function toJson(value: unknown, dropsMethods = false): JsonConversion {
 
   const child = (parent: object, key: string | number): unknown => {
     path.push(key);
-    const copy = convert(() => (parent as Fields)[key], parent);
-    if (copy === undefined && typeof key === 'number' && (parent as Fields)[key] === undefined) {
+    const copy = convert(() => (parent as ObjectFields)[key], parent);
+    if (copy === undefined && typeof key === 'number' && (parent as ObjectFields)[key] === undefined) {
       report('undefined in an array: use null');
     }
     path.pop();
@@ -61,7 +62,7 @@ export function toJson(value: unknown, dropsMethods = false): JsonConversion {
   const copyOf = (object: object): unknown => {
     if (Array.isArray(object)) return Array.from(object, (_, index) => child(object, index) ?? null);
     if (ArrayBuffer.isView(object)) return undefined;
-    let copy: Fields = {};
+    let copy: ObjectFields = {};
     for (const key of Object.keys(object)) {
       const each = child(object, key);
       if (each === undefined) continue;

@@ -1,5 +1,5 @@
 import type { Schema } from './schema.ts';
-import { partsOf, type SchemaNode } from './schema-node.ts';
+import { type SchemaNode, schemaDefinitionOf } from './schema-node.ts';
 
 export interface NonJsonField {
   readonly field: string;
@@ -29,7 +29,7 @@ export function nonJsonFields(
     if (!given || visited.has(given) || visited.size >= nodesMax) return;
     visited.add(given);
 
-    const node = partsOf(given);
+    const node = schemaDefinitionOf(given);
     const type = typeof node.type === 'string' ? node.type : '';
     const isTransformed =
       Array.isArray(node.pipe) && node.pipe.some(({ kind }) => kind === 'transformation');

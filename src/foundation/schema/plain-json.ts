@@ -1,4 +1,4 @@
-import { type Fields, isObject, type JsonConversion, toJson } from './json.ts';
+import { isObject, type JsonConversion, type ObjectFields, toJson } from './json.ts';
 import { limits } from './limits.ts';
 
 /** Like `toJson`, and several times faster for plain data. Code for browsers uses the smaller `toJson`. */
@@ -30,7 +30,7 @@ function plainCopy(value: unknown, depth: number): unknown {
     return items;
   }
   if (prototype !== Object.prototype && prototype !== null) return undefined;
-  const copy: Fields = {};
+  const copy: ObjectFields = {};
   for (const key of Object.keys(value)) {
     const field = value[key];
     if (field === undefined) continue;

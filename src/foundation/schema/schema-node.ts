@@ -26,4 +26,4 @@ export interface SchemaNode extends Schema {
   readonly default?: unknown;
 }
 
-export const partsOf = (schema: SchemaNode): SchemaNode => schema.def ?? schema;
+export const schemaDefinitionOf = (schema: SchemaNode): SchemaNode => schema.def ?? schema;

@@ -29,16 +29,16 @@ export function isSchema(value: unknown): value is Schema {
   return typeof (value as Partial<Schema> | null | undefined)?.['~standard']?.validate === 'function';
 }
 
-export type Path = readonly PropertyKey[];
+export type FieldPath = readonly PropertyKey[];
 
-export const pathOf = ({ path = [] }: StandardSchemaV1.Issue): Path =>
+export const issuePathOf = ({ path = [] }: StandardSchemaV1.Issue): FieldPath =>
   path.map((part) => (typeof part === 'object' ? part.key : part));
 
 /** The problems are bounded in number and length, because they may be sent to a client. */
-export const problemsOf = (issues: readonly StandardSchemaV1.Issue[]): FieldProblem[] =>
-  issues.slice(0, limits.problemsMax).map((issue) => problemAt(pathOf(issue), issue.message));
+export const fieldProblemsOf = (issues: readonly StandardSchemaV1.Issue[]): FieldProblem[] =>
+  issues.slice(0, limits.problemsMax).map((issue) => problemAt(issuePathOf(issue), issue.message));
 
-export const problemAt = (path: Path, message: string): FieldProblem => ({
+export const problemAt = (path: FieldPath, message: string): FieldProblem => ({
   field: path.map(String).join('.').slice(0, limits.textLengthMax),
   message: message.slice(0, limits.textLengthMax),
 });

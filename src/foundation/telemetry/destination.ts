@@ -14,7 +14,7 @@ export interface LogDestination {
 }
 
 /** Passes each line to `write` synchronously, for tests and for programs with their own log. */
-export function writeTo(write: (line: string) => void): LogDestination {
+export function callbackDestination(write: (line: string) => void): LogDestination {
   return { write, flush: () => Promise.resolve(), flushSync: () => {} };
 }
 

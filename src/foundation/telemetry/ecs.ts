@@ -1,6 +1,6 @@
 import type { Attributes } from './metrics/metric.ts';
-import { type LineFormat, type LinesOptions, plainFields } from './record.ts';
-import { textOf } from './text.ts';
+import { type LineFormat, type LineFormatOptions, plainFields } from './record.ts';
+import { formatLogText } from './text.ts';
 
 /** The Elastic Common Schema that lines follow (https://www.elastic.co/guide/en/ecs/current). */
 const ecsVersion = '8.17.0';
@@ -18,14 +18,14 @@ export interface LoggedService {
  * Fields of a line are its `labels`.
  */
 export function ecsLines(
-  options: LinesOptions,
+  options: LineFormatOptions,
   about: LoggedService | undefined,
   bound: Attributes = {},
 ): LineFormat {
   const { destination, wallMs, trace } = options;
   const write: LineFormat['write'] = (level, phrase, fields) => {
     const place = trace();
-    const text = textOf(phrase, fields);
+    const text = formatLogText(phrase, fields);
     const { error, stack, ...others } = plainFields(fields, bound);
     const line = {
       '@timestamp': new Date(wallMs()).toISOString(),

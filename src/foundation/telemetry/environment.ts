@@ -1,8 +1,8 @@
 import { limits } from './limits.ts';
 import type { Attributes } from './metrics/metric.ts';
-import { type ExportTarget, readTarget, type Signal, signals } from './otlp/target.ts';
+import { type ExportTarget, type OtlpSignal, otlpSignals, readExportTarget } from './otlp/target.ts';
 import { defaultSampling, type SamplerSettings } from './traces/sampler.ts';
-import { OtelVariables, type Variables } from './variables.ts';
+import { type EnvironmentVariables, OtelVariables } from './variables.ts';
 
 /**
  * What OpenTelemetry's standard variables say (https://opentelemetry.io/docs/specs/otel/configuration).
@@ -27,7 +27,7 @@ export interface ExportSettings {
   /** `OTEL_EXPORTER_OTLP_HEADERS`. Never log them. */
   readonly headers: Readonly<Record<string, string>>;
   /** Replaces `endpoint` and `headers` for a signal. */
-  readonly targets?: { readonly [signal in Signal]?: ExportTarget | undefined } | undefined;
+  readonly targets?: { readonly [signal in OtlpSignal]?: ExportTarget | undefined } | undefined;
   /** False for a signal that has no endpoint, or whose `OTEL_TRACES_EXPORTER`, and so on, is `none`. */
   readonly traces: boolean;
   readonly metrics: boolean;
@@ -37,7 +37,7 @@ export interface ExportSettings {
 }
 
 /** @internal */
-export function readTelemetryEnvironment(given: Variables): TelemetryEnvironment {
+export function readTelemetryEnvironment(given: EnvironmentVariables): TelemetryEnvironment {
   const variables = new OtelVariables(given);
   const name = variables.text('OTEL_SERVICE_NAME');
   const isDisabled = variables.choice('OTEL_SDK_DISABLED', ['true', 'false']) === 'true';
@@ -54,7 +54,7 @@ export function readTelemetryEnvironment(given: Variables): TelemetryEnvironment
 }
 
 function exportingIn(variables: OtelVariables): ExportSettings | undefined {
-  const [traces, metrics, logs] = signals.map((signal) => readTarget(variables, signal));
+  const [traces, metrics, logs] = otlpSignals.map((signal) => readExportTarget(variables, signal));
   const metricsEveryMs =
     variables.milliseconds('OTEL_METRIC_EXPORT_INTERVAL', 100) ?? limits.metricsEveryMs;
   const first = traces ?? metrics ?? logs;

@@ -22,7 +22,7 @@ const secretNames = new Set([
   'secret',
 ]);
 
-export const redacted = '[redacted]';
+export const redactedText = '[redacted]';
 
 /** Fields that hold a URL or path, whose query string may contain a secret. */
 const addressNames = new Set(['endpoint', 'path', 'url', 'error', 'stack']);
@@ -40,7 +40,7 @@ export function isSecret(name: string): boolean {
 }
 
 /** Returns a bounded copy of the fields without secrets, with each error and its causes as one string. */
-export function shownFields(fields: LogFields): LogFields {
+export function sanitizeLogFields(fields: LogFields): LogFields {
   const all: Record<string, unknown> = {};
   for (const name of Object.keys(fields)) {
     const value = shown(name, fields[name]);
@@ -69,7 +69,7 @@ export function exceptionOf(thrown: unknown): Record<string, string> {
 }
 
 function shown(name: string, value: unknown): unknown {
-  if (isSecret(name)) return value === undefined ? undefined : redacted;
+  if (isSecret(name)) return value === undefined ? undefined : redactedText;
   if (typeof value === 'string') return shownText(name, value);
   if (typeof value !== 'object' || value === null) return value;
   return shownObject(name, value, { depth: 0, entriesLeft: limits.logEntriesMax });
@@ -77,7 +77,7 @@ function shown(name: string, value: unknown): unknown {
 
 function shownText(name: string, text: string): string {
   const visible =
-    addressNames.has(name) && text.includes('=') ? text.replace(secretInQuery, `$1${redacted}`) : text;
+    addressNames.has(name) && text.includes('=') ? text.replace(secretInQuery, `$1${redactedText}`) : text;
   const { logValueCharsMax } = limits;
   if (visible.length <= logValueCharsMax) return visible;
   return `${visible.slice(0, logValueCharsMax)}... (${visible.length - logValueCharsMax} more characters)`;

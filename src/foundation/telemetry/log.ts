@@ -1,16 +1,21 @@
-import { FileDestination, type LogDestination, standardOutput, writeTo } from './destination.ts';
+import {
+  callbackDestination,
+  FileDestination,
+  type LogDestination,
+  standardOutput,
+} from './destination.ts';
 import { ecsLines, type LoggedService } from './ecs.ts';
-import { type LogFields, type LogLevel, shownFields, withStack } from './fields.ts';
+import { type LogFields, type LogLevel, sanitizeLogFields, withStack } from './fields.ts';
 import { jsonLines } from './json.ts';
 import type { Attributes } from './metrics/metric.ts';
 import {
   type LineFormat,
-  type LinesOptions,
+  type LineFormatOptions,
   type LoggedTrace,
   type LogRecord,
   plainFields,
 } from './record.ts';
-import { textFields, textLine, textOf } from './text.ts';
+import { formatLogText, textFields, textLine } from './text.ts';
 
 /** ecs: JSON by the Elastic Common Schema. */
 export type LogFormat = 'text' | 'json' | 'ecs';
@@ -62,7 +67,7 @@ export interface LoggerOptions {
 
 export function createLogger(options: LoggerOptions): Logger {
   const { wallMs = Date.now, trace = nothing } = options;
-  const destination = options.write === undefined ? standardOutput() : writeTo(options.write);
+  const destination = options.write === undefined ? standardOutput() : callbackDestination(options.write);
   const lines = linesOf(options, { destination, wallMs, trace });
   const copies: Copies = { take: undefined, wallMs, trace };
   const root = new LevelLogger(lines, weights[options.level], destination, copies, {});
@@ -74,7 +79,7 @@ export function createLogger(options: LoggerOptions): Logger {
   return log;
 }
 
-function linesOf({ format, about }: LoggerOptions, to: LinesOptions): LineFormat {
+function linesOf({ format, about }: LoggerOptions, to: LineFormatOptions): LineFormat {
   if (format === 'json') return jsonLines(to);
   if (format === 'ecs') return ecsLines(to, about);
   return textLines(to);
@@ -97,10 +102,10 @@ const isBug = (error: unknown): boolean =>
 
 const noFields: LogFields = {};
 
-function textLines(options: LinesOptions, bound = ''): LineFormat {
+function textLines(options: LineFormatOptions, bound = ''): LineFormat {
   return {
     write(level, phrase, fields) {
-      const text = textOf(phrase, fields);
+      const text = formatLogText(phrase, fields);
       options.destination.write(textLine(options.wallMs(), level, bound, text));
       return text;
     },
@@ -164,7 +169,7 @@ class LevelLogger implements Logger {
   }
 
   child(fields: LogFields): Logger {
-    const own = shownFields(fields);
+    const own = sanitizeLogFields(fields);
     return new LevelLogger(
       this.#lines.child(own),
       this.#weightMin,
@@ -185,7 +190,7 @@ class LevelLogger implements Logger {
   #write(level: Exclude<LogLevel, 'silent'>, phrase: Phrase, fields: LogFields | undefined): void {
     const lead = typeof phrase === 'string' ? phrase : '';
     const given = typeof phrase === 'string' ? (fields ?? noFields) : phrase;
-    const own = shownFields(
+    const own = sanitizeLogFields(
       weights[level] >= weights.error || isBug(given.error) ? withStack(given) : given,
     );
     const text = this.#lines.write(level, lead, own);
@@ -193,7 +198,7 @@ class LevelLogger implements Logger {
     take?.({
       wallMs: wallMs(),
       level,
-      text: text ?? textOf(lead, own),
+      text: text ?? formatLogText(lead, own),
       fields: own,
       bound: this.#attributes,
       trace: trace(),

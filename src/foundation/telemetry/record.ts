@@ -17,7 +17,7 @@ export interface LineFormat {
   child(fields: LogFields): LineFormat;
 }
 
-export interface LinesOptions {
+export interface LineFormatOptions {
   readonly destination: LogDestination;
   readonly wallMs: () => number;
   readonly trace: () => LoggedTrace | undefined;

@@ -14,7 +14,7 @@ const misleading = /[\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\u
 
 /**
  * One line: `2026-02-03 19:19:40 INFO service=A endpoint=/echo msg="hello"`. Time is UTC. `text`: from
- * `textOf`.
+ * `formatLogText`.
  */
 export function textLine(wallMs: number, level: LogLevel, bound: string, text: string): string {
   return `${timestamp(wallMs)} ${level.toUpperCase()}${bound}${text}\n`;
@@ -24,7 +24,7 @@ export function textLine(wallMs: number, level: LogLevel, bound: string, text: s
  * Returns the text of a line, with a leading space: ` calling endpoint=/echo`. Values are escaped, so that
  * none can break the line or be read as another field.
  */
-export function textOf(phrase: string, fields: LogFields): string {
+export function formatLogText(phrase: string, fields: LogFields): string {
   if (phrase === '') return textFields(fields);
   return ` ${barePhrase.test(phrase) ? phrase : quoted(phrase)}${textFields(fields)}`;
 }

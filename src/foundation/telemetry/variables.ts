@@ -1,12 +1,12 @@
-export type Variables = Readonly<Record<string, string | undefined>>;
+export type EnvironmentVariables = Readonly<Record<string, string | undefined>>;
 
 /** Reads `OTEL_*` variables, and collects warnings for those that are invalid or that nothing has read. */
 export class OtelVariables {
-  readonly #variables: Variables;
+  readonly #variables: EnvironmentVariables;
   readonly #read = new Set<string>();
   readonly #problems = new Set<string>();
 
-  constructor(variables: Variables) {
+  constructor(variables: EnvironmentVariables) {
     this.#variables = variables;
   }
 

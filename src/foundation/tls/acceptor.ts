@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
 import { nodeCrypto, nodeTls } from './builtin.ts';
-import { describeCertificate, describeRefusal } from './describe.ts';
+import { describeCertificate, describeVerificationFailure } from './describe.ts';
 import type { CertificateFiles, Credentials } from './files.ts';
-import { identityIn, noIdentityText, withPeerIdentity } from './identity.ts';
+import { noIdentityText, serviceNameInCertificate, withPeerIdentity } from './identity.ts';
 import { limits } from './limits.ts';
 
 export interface AcceptorOptions {
@@ -77,9 +77,9 @@ export class TlsAcceptor {
     const done = this.#pending.get(idOf(socket));
     const certificate = socket.getPeerX509Certificate();
     const { name, identity, warn } = this.#options;
-    const peer = identity && certificate && identityIn(certificate);
+    const peer = identity && certificate && serviceNameInCertificate(certificate);
     let why: string | undefined;
-    if (!socket.authorized) why = describeRefusal(socket.authorizationError);
+    if (!socket.authorized) why = describeVerificationFailure(socket.authorizationError);
     else if (name !== undefined && certificate?.checkHost(name) === undefined)
       why = `it is not for ${name}`;
     else if (identity !== undefined && peer === undefined) why = noIdentityText;

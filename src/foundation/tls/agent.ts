@@ -2,7 +2,7 @@ import type { Agent, ClientRequestArgs } from 'node:http';
 import { dial } from './dial.ts';
 
 /** Returns a keep-alive agent for `node:http` whose connections are made by `dial`. */
-export function memberAgent(maxSockets = Number.POSITIVE_INFINITY): Agent {
+export function clusterHttpAgent(maxSockets = Number.POSITIVE_INFINITY): Agent {
   // An import would evaluate every export, and so load Node's own WebSocket and fetch client.
   const { Agent } = process.getBuiltinModule('node:http');
   return Object.assign(new Agent({ keepAlive: true, maxSockets, timeout: connectionIdleMs }), {

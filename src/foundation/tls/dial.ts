@@ -4,11 +4,11 @@ import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { dialLocally, isLocalHost } from '../local-sockets/index.ts';
 import { nodeCrypto, nodeTls } from './builtin.ts';
 import { type ClusterTls, clusterServerName, clusterTls } from './cluster.ts';
-import { describeCertificate, describeRefusal } from './describe.ts';
+import { describeCertificate, describeVerificationFailure } from './describe.ts';
 import { expiryErrorOf } from './files.ts';
-import { identityIn, noIdentityText } from './identity.ts';
+import { noIdentityText, serviceNameInCertificate } from './identity.ts';
 
-export interface Peer {
+export interface DialTarget {
   readonly host: string;
   readonly port: number;
   /** A server outside the cluster, verified by its name against the system's CAs. */
@@ -23,7 +23,7 @@ export type DialOptions = Pick<TcpNetConnectOpts, 'allowHalfOpen' | 'keepAlive' 
  * memory to a service of this process. The socket emits `connectedEvent(socket)` once the peer is verified;
  * nothing written to it is sent before that.
  */
-export function dial({ host, port, isHttps }: Peer, options: DialOptions = {}): Socket {
+export function dial({ host, port, isHttps }: DialTarget, options: DialOptions = {}): Socket {
   if (isLocalHost(host)) return dialLocally({ host, port }, options);
 
   const cluster = isHttps ? undefined : clusterTls();
@@ -39,7 +39,7 @@ export function dial({ host, port, isHttps }: Peer, options: DialOptions = {}): 
   socket.once('error', (error) => {
     if (!socket.authorizationError || presented === undefined) return;
     const certificate: X509Certificate = new (nodeCrypto().X509Certificate)(presented);
-    const why = describeRefusal(socket.authorizationError, error.message);
+    const why = describeVerificationFailure(socket.authorizationError, error.message);
     error.message = `its ${describeCertificate(certificate)} is refused: ${why}`;
   });
   // An expired certificate is reported here, because the peer would close the connection without saying why.
@@ -55,7 +55,7 @@ function asMember({ files, name, identity }: ClusterTls): ConnectionOptions {
     checkServerIdentity(_host, certificate) {
       if (
         identity !== undefined &&
-        identityIn({ subjectAltName: certificate.subjectaltname }) === undefined
+        serviceNameInCertificate({ subjectAltName: certificate.subjectaltname }) === undefined
       )
         return new Error(noIdentityText);
       return name === undefined ? undefined : nodeTls().checkServerIdentity(name, certificate);

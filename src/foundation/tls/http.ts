@@ -6,7 +6,7 @@ import { connectedEvent, dial } from './dial.ts';
 import { limits } from './limits.ts';
 
 /** Returns undici's `connect` option, backed by `dial`: an `http:` origin is a member of the cluster. */
-export function connector(timeoutMs: number): buildConnector.connector {
+export function clusterConnector(timeoutMs: number): buildConnector.connector {
   return ({ hostname, port, protocol }, callback) => {
     const isHttps = protocol === 'https:';
     const peer = { host: hostname, port: Number(port) || (isHttps ? 443 : 80), isHttps };
@@ -37,6 +37,6 @@ export async function fetchMember(url: string, init: RequestInit = {}): Promise<
   if (!needsDial) return fetch(url, init);
 
   const undici = await import('undici');
-  agent ??= new undici.Agent({ connect: connector(limits.handshakeTimeoutMs), allowH2: false });
+  agent ??= new undici.Agent({ connect: clusterConnector(limits.handshakeTimeoutMs), allowH2: false });
   return undici.fetch(url, { ...(init as object), dispatcher: agent }) as unknown as Response;
 }

@@ -10,7 +10,7 @@ const suffix = '.service.holdfast.internal';
 export const identityHost = (service: string): string => service + suffix;
 
 /** Returns the service that a certificate names, or undefined unless it names exactly one. */
-export function identityIn({
+export function serviceNameInCertificate({
   subjectAltName = '',
 }: Pick<X509Certificate, 'subjectAltName'>): string | undefined {
   // Node quotes a name that has a comma, and escapes the comma.

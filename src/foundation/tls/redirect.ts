@@ -1,15 +1,15 @@
 import type { NetConnectOpts, Socket, TcpNetConnectOpts } from 'node:net';
 import { clusterTls } from './cluster.ts';
-import { dial, type Peer } from './dial.ts';
+import { type DialTarget, dial } from './dial.ts';
 
-let isMember: ((peer: Peer) => boolean) | undefined;
+let isMember: ((peer: DialTarget) => boolean) | undefined;
 
 /**
  * Makes every HTTP and WebSocket client in this process use mutual TLS for the peers that `select` accepts,
  * by replacing `net.connect`. Only for the CLI and the console, which run a system's commands, loads and
  * drills: those are written with plain clients of any library. A later call replaces the selection.
  */
-export function secureConnectionsTo(select: (peer: Peer) => boolean): void {
+export function secureConnectionsTo(select: (peer: DialTarget) => boolean): void {
   const isInstalled = isMember !== undefined;
   isMember = select;
   if (isInstalled) return;

@@ -1,8 +1,8 @@
 import { stripTypeScriptTypes } from 'node:module';
 import { fingerprintOf, readCached, writeCached } from './cache.ts';
 import { resolvesWithoutLoader } from './for-node.ts';
-import { type ModuleShape, shapeOf } from './shape.ts';
-import { transform, transformOptionsOf } from './transform.ts';
+import { type ModuleShape, moduleShapeOf } from './shape.ts';
+import { transformOptionsOf, transformTypeScript } from './transform.ts';
 import { assignsClassFields } from './tsconfig.ts';
 
 /** A source file as JavaScript. It may still import names that are types. */
@@ -21,13 +21,14 @@ export interface CompiledSource {
 
 const compiledFiles = new Map<string, CompiledSource>();
 
-export const compiledEarlier = (file: string): CompiledSource | undefined => compiledFiles.get(file);
+export const previouslyCompiledSource = (file: string): CompiledSource | undefined =>
+  compiledFiles.get(file);
 
 /**
  * Whether Node could run the file without the loader, in which case Node's semantics apply instead of
  * `tsc`'s.
  */
-export const isForNode = (file: string, { strippedShape }: CompiledSource): boolean =>
+export const runsWithoutLoader = (file: string, { strippedShape }: CompiledSource): boolean =>
   strippedShape !== undefined && resolvesWithoutLoader(file, strippedShape);
 
 /**
@@ -68,7 +69,7 @@ function stripped(file: string, source: string): Omit<CompiledSource, 'fingerpri
   if (file.endsWith('x')) return undefined;
   try {
     const code = stripTypes(source);
-    const shape = shapeOf(code, source);
+    const shape = moduleShapeOf(code, source);
     return shape.exportsUndeclared ? undefined : { code, shape, strippedShape: shape };
   } catch {
     return undefined;
@@ -77,9 +78,9 @@ function stripped(file: string, source: string): Omit<CompiledSource, 'fingerpri
 
 function transformed(file: string, source: string): Omit<CompiledSource, 'fingerprint'> {
   const options = transformOptionsOf(file);
-  const code = transform(file, source, options);
+  const code = transformTypeScript(file, source, options);
   try {
-    return { code, shape: shapeOf(code, source), options: JSON.stringify(options) };
+    return { code, shape: moduleShapeOf(code, source), options: JSON.stringify(options) };
   } catch (cause) {
     throw new SyntaxError(`${file}: ${(cause as Error).message.replace(/ \(\d+:\d+\)$/, '')}`, { cause });
   }

@@ -7,14 +7,14 @@ const ownCode = new URL('../../', import.meta.url).href;
 const entryPoint = /^(.*\/)(?:src|dist)\/(.*)\.[jt]s$/;
 const versions = new Map<string, string>();
 
-export const isOwnModule = (url: string): boolean => url.startsWith(ownCode);
+export const isHoldfastModule = (url: string): boolean => url.startsWith(ownCode);
 
 /**
  * pnpm installs a package once for each set of its peers, so the packages of a workspace can reach different
  * copies of Holdfast. Returns the running copy's entry point, if `url` is in another of this version.
  */
-export function inRunningCopy(specifier: string, url: string): string | undefined {
-  if (!/^holdfast(\/|$)/.test(specifier) || isOwnModule(url)) return undefined;
+export function resolveToRunningCopy(specifier: string, url: string): string | undefined {
+  if (!/^holdfast(\/|$)/.test(specifier) || isHoldfastModule(url)) return undefined;
 
   const [, root, path] = entryPoint.exec(url) ?? [];
   if (root === undefined || versionAt(root) !== versionAt(ownRoot)) return undefined;

@@ -15,10 +15,10 @@ const verdicts = new WeakMap<ModuleShape, boolean>();
 let isAsking = false;
 
 /** While this is true, the loader must leave resolution to Node. */
-export const isAskingNode = (): boolean => isAsking;
+export const isNativeResolutionActive = (): boolean => isAsking;
 
 /** Records that an import of this file would have failed without the loader. */
-export function markSearched(file: string): void {
+export function markNeedsLoader(file: string): void {
   searchedFiles.add(file);
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { project } from './testing/index.ts';
+import { createTestProject } from './testing/index.ts';
 
 const exporting = (value: string) => `export default '${value}';`;
 
@@ -16,7 +16,7 @@ describe('imports', () => {
       '#own/h',
       'old/i',
     ];
-    const { run } = project({
+    const { run } = createTestProject({
       'package.json': { type: 'module', imports: { '#own/*': './src/*' } },
       'tsconfig.json': '{ "files": [], /* Vite */ "references": [{ "path": "./tsconfig.app.json" }], }',
       'tsconfig.app.json': { extends: './config/paths.json', include: ['**/*'] },
@@ -39,7 +39,7 @@ describe('imports', () => {
   });
 
   it('drops types that are imported or passed on without `type`', () => {
-    const { run } = project({
+    const { run } = createTestProject({
       'order.ts': `export interface Order {} export type Id = string; export const count = 1;
         interface Local {} export { Local }; export default interface Whole {}`,
       'ambient.d.ts': 'export interface Ambient {}',
@@ -57,7 +57,7 @@ describe('imports', () => {
   });
 
   it('still runs a module that is imported as Node requires, and no other that gives only types', () => {
-    const { run } = project({
+    const { run } = createTestProject({
       'kept.ts': "console.log('kept'); export class A {}",
       'bare.ts': "console.log('bare');",
       'dropped.ts': "console.log('dropped'); export class B {}",
@@ -68,7 +68,7 @@ describe('imports', () => {
   });
 
   it("does not run a workspace's package from which a file takes a type without `type`", () => {
-    const { run, write } = project({
+    const { run, write } = createTestProject({
       'package.json': { type: 'module', imports: { '#orders': './orders.ts', '#rows': './rows.d.ts' } },
       'orders.ts': "console.log('ran'); export interface Order {}",
       'rows.d.ts': "export * from './other-declarations';",
@@ -81,7 +81,7 @@ describe('imports', () => {
   });
 
   it('reads JSON, and names that Node cannot find in a CommonJS package', () => {
-    const { run, write } = project({
+    const { run, write } = createTestProject({
       'data.json': '\uFEFF{ "version": 2, "not a name": 3 }',
       'same.ts': "export { default } from './data.json' with { type: 'json' };",
       'node_modules/dash/index.js':
@@ -100,7 +100,7 @@ describe('imports', () => {
   });
 
   it('runs files that were written to be compiled to CommonJS', () => {
-    const { run, folder } = project({
+    const { run, folder } = createTestProject({
       'package.json': { type: 'commonjs' },
       'script.ts': 'enum Kind { A = 7 }\nmodule.exports = Kind.A;',
       'main.ts': `import path = require('node:path'); import kind from './script';
@@ -110,12 +110,17 @@ describe('imports', () => {
   });
 
   it('runs a CommonJS program as the main module', () => {
-    const { run } = project({ 'main.cjs': 'console.log(require.main === module, !!require.extensions);' });
+    const { run } = createTestProject({
+      'main.cjs': 'console.log(require.main === module, !!require.extensions);',
+    });
     expect(run('main.cjs')).toBe('true true');
   });
 
   it('reports a missing file and a misspelt name as Node does', () => {
-    const { run, write } = project({ 'a.ts': 'export const b = 1;', 'main.ts': "import './gone';" });
+    const { run, write } = createTestProject({
+      'a.ts': 'export const b = 1;',
+      'main.ts': "import './gone';",
+    });
     expect(run()).toMatch(/Cannot find module '.*gone' imported from .*main.ts/);
 
     write('main.ts', "export { c } from './a';");
@@ -127,7 +132,7 @@ describe('a program that Node can run by itself', () => {
   const printing = (name: string) => `console.log('${name}'); export const unused = 1; export default 2;`;
 
   it('behaves the same with the loader, whatever its tsconfig says', () => {
-    const { run } = project({
+    const { run } = createTestProject({
       'package.json': { imports: { '#own': './own.ts' } },
       'tsconfig.json': { compilerOptions: { target: 'ES2020', baseUrl: '.' } },
       'node_modules/plugin/package.json': { type: 'module', main: 'index.js' },
@@ -155,7 +160,7 @@ describe('a program that Node can run by itself', () => {
   });
 
   it('follows the tsconfig in a file that only the loader finds, and in the cache too', () => {
-    const { run, write } = project({
+    const { run, write } = createTestProject({
       'tsconfig.json': { compilerOptions: { target: 'ES2020' } },
       'row.ts': 'class Row { note?: string; } console.log(Object.keys(new Row()));',
       'main.ts': "import './row';",
@@ -169,7 +174,7 @@ describe('a program that Node can run by itself', () => {
 
 describe('syntax', () => {
   it('runs enums, namespaces, parameter properties, standard decorators and JSX', () => {
-    const { run } = project({
+    const { run } = createTestProject({
       'tsconfig.json': { compilerOptions: { jsx: 'preserve', jsxImportSource: 'markup' } },
       'node_modules/markup/jsx-runtime.js': 'exports.jsx = (tag, { children }) => tag + children;',
       'view.tsx': 'export const view = (text: string) => <b>{text}</b>;',
@@ -186,7 +191,7 @@ describe('syntax', () => {
 
   it("emits the metadata of experimental decorators, and follows a change of the tsconfig's settings", () => {
     const compilerOptions = { experimentalDecorators: true, emitDecoratorMetadata: true };
-    const { run, write } = project({
+    const { run, write } = createTestProject({
       'tsconfig.json': { compilerOptions },
       'node_modules/web/package.json': { type: 'module', main: 'index.js' },
       'node_modules/web/index.js': 'export class Server {}',
@@ -204,7 +209,7 @@ describe('syntax', () => {
   });
 
   it('takes a field without a value for a type under an old target, and a default export of a type', () => {
-    const { run, write } = project({
+    const { run, write } = createTestProject({
       'tsconfig.json': { compilerOptions: { target: 'ES2022' } },
       'row.ts': 'interface Row {}\nexport default Row;',
       'main.ts': `export { default } from './row';
@@ -219,7 +224,7 @@ describe('syntax', () => {
   });
 
   it('gives the lines of the source in a stack trace and in a syntax error', () => {
-    const { run, write, folder } = project({
+    const { run, write, folder } = createTestProject({
       'main.ts': "enum A { b, c }\n\ninterface D {}\nthrow new Error('here');",
     });
     expect(run()).toMatch(/Error: here\n +at .*main\.ts:4:7/);
@@ -232,7 +237,7 @@ describe('syntax', () => {
 });
 
 it('loads the transformer only for a file that needs it and is not cached', () => {
-  const { run, write } = project({
+  const { run, write } = createTestProject({
     'tsconfig.json': { compilerOptions: { strict: true } },
     'kind.ts': 'export const kind: number = 0;',
     'main.ts': `import { createRequire } from 'node:module'; import './kind.ts';

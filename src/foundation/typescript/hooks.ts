@@ -1,10 +1,16 @@
 import { readFileSync } from 'node:fs';
 import module, { type LoadHookSync, type ResolveHookSync } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { compiledEarlier, compileSource, isForNode } from './compile.ts';
-import { inRunningCopy, isOwnModule } from './copies.ts';
-import { isAskingNode, markSearched } from './for-node.ts';
-import { commonJsPrelude, facadeSource, facadeUrl, isFacade, jsonModule } from './interop.ts';
+import { compileSource, previouslyCompiledSource, runsWithoutLoader } from './compile.ts';
+import { isHoldfastModule, resolveToRunningCopy } from './copies.ts';
+import { isNativeResolutionActive, markNeedsLoader } from './for-node.ts';
+import {
+  commonJsFacadeSource,
+  commonJsFacadeUrl,
+  commonJsPrelude,
+  isCommonJsFacade,
+  jsonModule,
+} from './interop.ts';
 import { findAliased, findFile, findSource, isSource } from './resolve.ts';
 import { withoutTypeImports } from './type-imports.ts';
 
@@ -26,15 +32,16 @@ export function enableTypeScript(): void {
 
 const resolve: ResolveHookSync = (specifier, context, next) => {
   const { parentURL = '' } = context;
-  const isLeftToNode = isAskingNode() || !parentURL.startsWith('file:') || isOwnModule(parentURL);
+  const isLeftToNode =
+    isNativeResolutionActive() || !parentURL.startsWith('file:') || isHoldfastModule(parentURL);
   if (isLeftToNode) return next(specifier, context);
 
   const parent = fileURLToPath(parentURL);
   const resolved = resolveFrom(parent, specifier, () => next(specifier, context));
 
-  const requests = isImport(context) ? compiledEarlier(parent)?.shape.requests : undefined;
+  const requests = isImport(context) ? previouslyCompiledSource(parent)?.shape.requests : undefined;
   const wanted = requests?.filter((each) => each.specifier === specifier);
-  const url = inRunningCopy(specifier, resolved.url) ?? facadeUrl(resolved, wanted ?? []);
+  const url = resolveToRunningCopy(specifier, resolved.url) ?? commonJsFacadeUrl(resolved, wanted ?? []);
   return url === undefined ? resolved : { url, shortCircuit: true };
 };
 
@@ -50,13 +57,13 @@ const isImport = ({ conditions }: { conditions: Iterable<string> }): boolean =>
  */
 function resolveFrom(parent: string, specifier: string, askNode: () => Resolved): Resolved {
   const resolvedTo = (file: string): Resolved => {
-    markSearched(file);
+    markNeedsLoader(file);
     return { url: pathToFileURL(file).href, shortCircuit: true };
   };
 
   const aliased = isSource(parent) ? findAliased(specifier, parent) : undefined;
-  const compiled = compiledEarlier(parent);
-  const prefersNode = (): boolean => compiled !== undefined && isForNode(parent, compiled);
+  const compiled = previouslyCompiledSource(parent);
+  const prefersNode = (): boolean => compiled !== undefined && runsWithoutLoader(parent, compiled);
   if (aliased !== undefined && !prefersNode()) return resolvedTo(aliased);
 
   try {
@@ -86,8 +93,9 @@ const load: LoadHookSync = (url, context, next) => {
 };
 
 const loadModule: LoadHookSync = (url, context, next) => {
-  if (!url.startsWith('file:') || isOwnModule(url)) return next(url, context);
-  if (isFacade(url)) return { format: 'module', source: facadeSource(url), shortCircuit: true };
+  if (!url.startsWith('file:') || isHoldfastModule(url)) return next(url, context);
+  if (isCommonJsFacade(url))
+    return { format: 'module', source: commonJsFacadeSource(url), shortCircuit: true };
 
   const file = fileURLToPath(url);
   if (file.endsWith('.json') && isImport(context) && context.importAttributes?.type === undefined) {

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { Binding, ModuleRequest, ModuleShape } from './shape.ts';
+import type { ImportBinding, ModuleRequest, ModuleShape } from './shape.ts';
 
 // This file emulates the kinds of import that bundlers and CommonJS allow, and Node's ES modules do not.
 
@@ -39,21 +39,21 @@ export function jsonModule(text: string, file: string): string {
   ].join('\n');
 }
 
-export const isFacade = (url: string): boolean => url.includes(facadeQuery);
+export const isCommonJsFacade = (url: string): boolean => url.includes(facadeQuery);
 
 interface Wanted {
   readonly imported: string;
-  readonly use: Binding['use'] | 'member';
+  readonly use: ImportBinding['use'] | 'member';
 }
 
-const wantedBy = (binding: Binding): Wanted[] =>
+const wantedBy = (binding: ImportBinding): Wanted[] =>
   binding.members?.map((imported) => ({ imported, use: 'member' })) ?? [binding];
 
 /**
  * Node finds the names that a CommonJS module exports by reading its text, and misses those of lodash and
  * many others. Returns the URL of a module that looks the wanted names up at run time, if they need that.
  */
-export function facadeUrl(
+export function commonJsFacadeUrl(
   { url, format }: { readonly url: string; readonly format?: string | null | undefined },
   requests: readonly ModuleRequest[],
 ): string | undefined {
@@ -76,7 +76,7 @@ export function facadeUrl(
   return url + facadeQuery + [...names].map((entry) => entry.join('')).join();
 }
 
-export function facadeSource(facade: string): string {
+export function commonJsFacadeSource(facade: string): string {
   const [url = '', names = ''] = facade.split(facadeQuery);
   const lines = [
     `import * as namespace from ${JSON.stringify(url)};`,

@@ -22,11 +22,11 @@ export interface ModuleShape {
 /** An `import` or `export ... from` statement with a list of names, which may be empty. */
 export interface ModuleRequest {
   readonly specifier: string;
-  readonly range: Range;
-  readonly bindings: readonly Binding[];
+  readonly range: SourceRange;
+  readonly bindings: readonly ImportBinding[];
 }
 
-export interface Binding {
+export interface ImportBinding {
   /** The name in the other module, or `*`. */
   readonly imported: string;
   /**
@@ -40,10 +40,10 @@ export interface Binding {
   /** For `import * as name`, the properties that the code reads from it. */
   readonly members?: readonly string[];
   /** The source ranges of this binding in import and export lists. */
-  readonly ranges: readonly Range[];
+  readonly ranges: readonly SourceRange[];
 }
 
-export type Range = readonly [start: number, end: number];
+export type SourceRange = readonly [start: number, end: number];
 
 interface Uses {
   readonly values: Set<string>;
@@ -61,10 +61,10 @@ interface Uses {
 const nameOf = (node: Acorn.Identifier | Acorn.Literal): string =>
   'name' in node ? node.name : String(node.value);
 
-const rangeOf = ({ start, end }: Acorn.Node): Range => [start, end];
+const rangeOf = ({ start, end }: Acorn.Node): SourceRange => [start, end];
 
 /** Throws a `SyntaxError` unless `code` is JavaScript. `source` is the TypeScript that it came from. */
-export function shapeOf(code: string, source: string): ModuleShape {
+export function moduleShapeOf(code: string, source: string): ModuleShape {
   const { body, sourceType } = parse(code);
   const exportLists = body.flatMap((node) =>
     node.type === 'ExportNamedDeclaration' && !node.source ? node.specifiers : [],
@@ -155,7 +155,7 @@ function collectNames(node: Acorn.AnyNode, names: Set<string>, uses: Uses): void
 function requestOf(node: Acorn.AnyNode, code: string, uses: Uses): ModuleRequest | undefined {
   if (node.type === 'ExportNamedDeclaration' && node.source) {
     const bindings = node.specifiers.map(
-      (each): Binding => ({
+      (each): ImportBinding => ({
         imported: nameOf(each.local),
         use: 'export',
         exportedAs: [nameOf(each.exported)],
@@ -173,14 +173,14 @@ function requestOf(node: Acorn.AnyNode, code: string, uses: Uses): ModuleRequest
   return { specifier: String(node.source.value), range: rangeOf(node), bindings };
 }
 
-function bindingOf(node: Acorn.ImportDeclaration['specifiers'][number], uses: Uses): Binding {
+function bindingOf(node: Acorn.ImportDeclaration['specifiers'][number], uses: Uses): ImportBinding {
   const { name } = node.local;
   const exports = uses.exportLists.filter(({ local }) => nameOf(local) === name);
   const wholeModule = node.type === 'ImportDefaultSpecifier' ? 'default' : '*';
   const isNeverMentioned = (): boolean =>
     uses.source.split(/[^\w$]+/).filter((word) => word === name).length < 2;
 
-  const useOf = (): Binding['use'] => {
+  const useOf = (): ImportBinding['use'] => {
     if (uses.values.has(name)) return 'value';
     if (uses.metadata.has(name)) return 'metadata';
     if (exports.length > 0) return 'export';

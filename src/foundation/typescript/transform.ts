@@ -36,7 +36,7 @@ export function transformOptionsOf(file: string): object {
 }
 
 /** Returns JavaScript with an inline source map. */
-export function transform(file: string, source: string, options: object): string {
+export function transformTypeScript(file: string, source: string, options: object): string {
   const swc: typeof Swc = createRequire(import.meta.url)('@swc/wasm');
   try {
     return swc.transformSync(source, options).code;

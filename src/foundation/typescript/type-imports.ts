@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
-import { type CompiledSource, compileSource, isForNode } from './compile.ts';
+import { type CompiledSource, compileSource, runsWithoutLoader } from './compile.ts';
 import { resolveThroughHooks } from './hook-chain.ts';
 import { findFile, isSource } from './resolve.ts';
-import type { Binding, Range } from './shape.ts';
+import type { ImportBinding, SourceRange } from './shape.ts';
 
 // `import { Order }` does not say whether Order is a type, and Node refuses to link a name that is one. A
 // transformer sees one file at a time, so it cannot tell for a name that the file only passes on.
@@ -15,20 +15,21 @@ const followingComma = /(?:\s|\/\*.*?\*\/|\/\/[^\n]*\n)*,/sy;
 /** Returns the code with blanks in place of the imports and exports of types. */
 export function withoutTypeImports(file: string, compiled: CompiledSource): string {
   const { code, shape } = compiled;
-  const blanks: Range[] = [];
+  const blanks: SourceRange[] = [];
 
   for (const { specifier, range, bindings } of shape.requests) {
     const types = bindings.filter((binding) => isType(binding, specifier, file));
-    const withComma = ([start, end]: Range): Range => {
+    const withComma = ([start, end]: SourceRange): SourceRange => {
       followingComma.lastIndex = end;
       return [start, followingComma.test(code) ? followingComma.lastIndex : end];
     };
 
     // In a file written for Node, an import is kept so that its module still runs, as it would in Node.
-    const namesType = ({ imported }: Binding): boolean =>
+    const namesType = ({ imported }: ImportBinding): boolean =>
       imported !== '*' && kindOf(imported, specifier, file, new Set()) === 'type';
     const isKept = (): boolean =>
-      /(?<!\.d)\.[cm]?ts$/.test(specifier) || (isForNode(file, compiled) && !bindings.some(namesType));
+      /(?<!\.d)\.[cm]?ts$/.test(specifier) ||
+      (runsWithoutLoader(file, compiled) && !bindings.some(namesType));
     if (types.length === bindings.length && !isKept()) {
       blanks.push(range, ...types.flatMap(({ ranges }) => ranges.slice(1)).map(withComma));
       continue;
@@ -45,18 +46,18 @@ export function withoutTypeImports(file: string, compiled: CompiledSource): stri
 }
 
 /** What stands between `import` and the specifier. */
-function clauseOf(code: string, [start, end]: Range): Range {
+function clauseOf(code: string, [start, end]: SourceRange): SourceRange {
   return [start + 'import'.length, start + code.slice(start, end).search(/['"]/)];
 }
 
-function blank(code: string, [start, end]: Range): string {
+function blank(code: string, [start, end]: SourceRange): string {
   const text = code.slice(start, end);
   // The previous statement may end without a semicolon, and the next may begin with a bracket.
   const first = /^(import|export)\b/.test(text) ? ';' : ' ';
   return code.slice(0, start) + first + text.slice(1).replace(/[^\r\n]/g, ' ') + code.slice(end);
 }
 
-function isType({ use, imported }: Binding, specifier: string, file: string): boolean {
+function isType({ use, imported }: ImportBinding, specifier: string, file: string): boolean {
   if (use === 'none') return true;
   if (use === 'value' || imported === '*') return false;
   return kindOf(imported, specifier, file, new Set()) === 'type';

@@ -22,7 +22,7 @@ export const addresseeMetadata = (service: string): { readonly named: string } =
  * takes precedence, because a caller may know the service by an alias.
  * @internal
  */
-export const addresseeOf = (service: string, instance: Instance): string | undefined =>
+export const addresseeHeaderValue = (service: string, instance: Instance): string | undefined =>
   isRegistered(instance)
     ? `${encodeURIComponent(instance.metadata?.named ?? service)}@${authorityOf(instance)}`
     : undefined;

@@ -2,10 +2,10 @@ import type { Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { CallContext, contextFromHeaders, runInContext } from './context.ts';
 import { limits } from './limits.ts';
-import { failure, type Handler, Stage } from './testing/stage.ts';
+import { CallsFixture, type Handler, rejectionOf } from './testing/stage.ts';
 import { parseTraceparent } from './trace.ts';
 
-const stage = new Stage();
+const stage = new CallsFixture();
 const { host } = stage;
 
 afterEach(async () => {
@@ -54,7 +54,7 @@ describe('request', () => {
 
   it('rejects a response that exceeds the size limit', async () => {
     const port = await stage.http((_, response) => response.end(Buffer.alloc(limits.answerBytesMax + 1)));
-    const error = await failure(callsTo(port).request('a', { path: '/', timeoutMs: 10_000 }));
+    const error = await rejectionOf(callsTo(port).request('a', { path: '/', timeoutMs: 10_000 }));
     expect(error.code).toBe('resource_exhausted');
     expect(error.message).toContain(`larger than ${limits.answerBytesMax} bytes`);
   });
@@ -62,7 +62,7 @@ describe('request', () => {
   it('times out after one second by default', async () => {
     const port = await stage.http(() => {});
     const startedAtMs = performance.now();
-    const error = await failure(callsTo(port).request('a', { path: '/' }));
+    const error = await rejectionOf(callsTo(port).request('a', { path: '/' }));
     const tookMs = performance.now() - startedAtMs;
     expect(error.code).toBe('deadline_exceeded');
     expect(error.message).toBe(`a-1 at 127.0.0.1:${port} did not respond within 1000 ms.`);
@@ -75,7 +75,7 @@ describe('request', () => {
     const port = await stage.http((request) => {
       request.on('close', () => aborted.resolve());
     });
-    const error = await failure(callsTo(port).request('a', { path: '/', timeoutMs: 50 }));
+    const error = await rejectionOf(callsTo(port).request('a', { path: '/', timeoutMs: 50 }));
     expect(error.code).toBe('deadline_exceeded');
     await aborted.promise;
   });
@@ -84,10 +84,10 @@ describe('request', () => {
     const arrived = Promise.withResolvers<void>();
     const port = await stage.http(() => arrived.resolve());
     const calls = callsTo(port);
-    const before = await failure(calls.request('a', { path: '/', signal: AbortSignal.abort() }));
+    const before = await rejectionOf(calls.request('a', { path: '/', signal: AbortSignal.abort() }));
     expect([before.code, before.mayHaveExecuted]).toEqual(['cancelled', false]);
     const controller = new AbortController();
-    const during = failure(calls.request('a', { path: '/', signal: controller.signal }));
+    const during = rejectionOf(calls.request('a', { path: '/', signal: controller.signal }));
     await arrived.promise;
     controller.abort();
     expect((await during).code).toBe('cancelled');
@@ -95,7 +95,7 @@ describe('request', () => {
 
   it('reports a refused connection as unavailable and not executed', async () => {
     const port = await stage.freePort();
-    const error = await failure(callsTo(port).request('a', { method: 'POST', path: '/' }));
+    const error = await rejectionOf(callsTo(port).request('a', { method: 'POST', path: '/' }));
     expect([error.code, error.mayHaveExecuted]).toEqual(['unavailable', false]);
     expect(error.message).toContain('ECONNREFUSED');
   });
@@ -133,10 +133,10 @@ describe('request', () => {
       });
       onSocket(socket);
     });
-    const error = await failure(callsTo(port, port).request('a', { method: 'POST', path: '/' }));
+    const error = await rejectionOf(callsTo(port, port).request('a', { method: 'POST', path: '/' }));
     expect([error.code, error.mayHaveExecuted]).toEqual(['unavailable', true]);
     expect(seen).toBe(1);
-    await failure(callsTo(port, port).request('a', { path: '/' }));
+    await rejectionOf(callsTo(port, port).request('a', { path: '/' }));
     expect(seen).toBe(3);
   });
 
@@ -144,7 +144,7 @@ describe('request', () => {
     const port = await stage.raw((socket) =>
       socket.once('data', () => socket.end('220 smtp.example ESMTP\r\n')),
     );
-    const error = await failure(callsTo(port).request('a', { path: '/' }));
+    const error = await rejectionOf(callsTo(port).request('a', { path: '/' }));
     expect(error.code).toBe('internal');
     expect(error.message).toBe(`a-1 at 127.0.0.1:${port} responded with something that is not HTTP.`);
   });
@@ -168,12 +168,14 @@ describe('request', () => {
 
   it('rejects an invalid timeout, path or header name', async () => {
     const calls = callsTo(1);
-    expect((await failure(calls.request('a', { path: '/', timeoutMs: 0 }))).code).toBe('invalid_argument');
-    expect((await failure(calls.request('a', { path: '/', timeoutMs: Number.NaN }))).code).toBe(
+    expect((await rejectionOf(calls.request('a', { path: '/', timeoutMs: 0 }))).code).toBe(
       'invalid_argument',
     );
-    expect((await failure(calls.request('a', { path: 'no slash' }))).code).toBe('invalid_argument');
-    expect((await failure(calls.request('a', { path: '/', headers: { 'a\nb': 'x' } }))).code).toBe(
+    expect((await rejectionOf(calls.request('a', { path: '/', timeoutMs: Number.NaN }))).code).toBe(
+      'invalid_argument',
+    );
+    expect((await rejectionOf(calls.request('a', { path: 'no slash' }))).code).toBe('invalid_argument');
+    expect((await rejectionOf(calls.request('a', { path: '/', headers: { 'a\nb': 'x' } }))).code).toBe(
       'invalid_argument',
     );
   });
@@ -181,7 +183,7 @@ describe('request', () => {
   it('a call fails after close', async () => {
     const calls = callsTo(1);
     await calls.close();
-    expect((await failure(calls.request('a', { path: '/' }))).code).toBe('failed_precondition');
+    expect((await rejectionOf(calls.request('a', { path: '/' }))).code).toBe('failed_precondition');
   });
 });
 
@@ -228,7 +230,7 @@ describe('context propagation', () => {
       response.end();
     });
     const context = new CallContext({ deadlineMs: host.clock.nowMs() - 1, random: host.random });
-    const error = await failure(callsTo(port).request('a', { path: '/', context }));
+    const error = await rejectionOf(callsTo(port).request('a', { path: '/', context }));
     expect([error.code, error.mayHaveExecuted, seen]).toEqual(['deadline_exceeded', false, 0]);
   });
 
@@ -268,14 +270,14 @@ describe('fetch', () => {
     const arrived = Promise.withResolvers<void>();
     const port = await stage.http(() => arrived.resolve());
     const calls = callsTo(port);
-    const error = failure(calls.fetch('http://a/', { holdfast: { timeoutMs: 15_000 } }));
+    const error = rejectionOf(calls.fetch('http://a/', { holdfast: { timeoutMs: 15_000 } }));
     await arrived.promise;
     await calls.close();
     expect((await error).code).toBe('cancelled');
   });
 
   it('fetch rejects a URL that is not of the form http://<service>/<path>', async () => {
-    const error = await failure(callsTo(1).fetch('https://example.com/'));
+    const error = await rejectionOf(callsTo(1).fetch('https://example.com/'));
     expect(error.message).toBe('Write the address as http://<service>/<path>, not "https://example.com/".');
   });
 });
@@ -290,7 +292,7 @@ describe('injected faults', () => {
     expect(performance.now() - startedAtMs).toBeGreaterThanOrEqual(80);
     host.faults.heal(slow);
     const cut = host.faults.inject({ kind: 'call', service: 'a', instance: 'a-1', drop: true });
-    const error = await failure(calls.request('a', { method: 'POST', path: '/' }));
+    const error = await rejectionOf(calls.request('a', { method: 'POST', path: '/' }));
     expect(error.message).toBe('The connection to a-1 was cut by an injected fault.');
     host.faults.heal(cut);
     expect((await calls.request('a', { path: '/' })).status).toBe(200);

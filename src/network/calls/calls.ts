@@ -5,12 +5,12 @@ import type { Clock } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { addresseeHeader } from './addressee.ts';
 import type {
-  Caller,
   CallPreferences,
   Calls,
   CallsOptions,
   FetchInit,
   RequestOptions,
+  TransportCaller,
   TransportOptions,
 } from './caller.ts';
 import { attemptHeader, CallContext, currentContext, timeoutHeader } from './context.ts';
@@ -26,10 +26,10 @@ import type { GrpcConnections } from './grpc/connections.ts';
 import { LazyGrpc } from './grpc/lazy.ts';
 import { ServiceDispatcher } from './http/dispatcher.ts';
 import { HttpExchange, type OutgoingRequest } from './http/exchange.ts';
-import { FetchedExchange } from './http/fetched.ts';
+import { FetchExchange } from './http/fetched.ts';
 import { listHeaders } from './http/outgoing.ts';
-import { Pools } from './http/pools.ts';
-import { sendReplacedNotice } from './http/replaced-notice.ts';
+import { ConnectionPools } from './http/pools.ts';
+import { notifyAttemptReplaced } from './http/replaced-notice.ts';
 import type { CallResponse } from './http/response.ts';
 import { loadPool } from './http/undici.ts';
 import { limits } from './limits.ts';
@@ -44,10 +44,10 @@ export function createCalls(options: CallsOptions): Calls {
   return new ProcessCalls(options);
 }
 
-class ProcessCalls implements Calls, Caller {
+class ProcessCalls implements Calls, TransportCaller {
   readonly #options: CallsOptions;
   readonly #upstreams = new Map<string, UpstreamDriver>();
-  readonly #pools = new Pools();
+  readonly #pools = new ConnectionPools();
   readonly #grpc = new LazyGrpc();
   readonly #links: LinkConnections | undefined;
   readonly #instances = new Map<string, readonly Instance[]>();
@@ -94,7 +94,7 @@ class ProcessCalls implements Calls, Caller {
       return new Promise((resolve, reject) => {
         const { request, call } = this.#prepareHttp(service, options);
         const { clock } = this;
-        const exchange = new FetchedExchange({
+        const exchange = new FetchExchange({
           pools: this.#pools,
           clock,
           request,
@@ -193,7 +193,8 @@ class ProcessCalls implements Calls, Caller {
     const { host, discovery, zone, observe, detail, links } = this.#options;
     const policy = this.#policies.get(service);
     const onInstances = (instances: readonly Instance[]): void => this.#retain(service, instances);
-    const onReplaced = (target: Target): void => sendReplacedNotice(this.#pools, target, links?.clusterKey);
+    const onReplaced = (target: Target): void =>
+      notifyAttemptReplaced(this.#pools, target, links?.clusterKey);
     // A watch serves many requests, so it must not inherit the context of the first.
     const made = this.#outside(
       () =>

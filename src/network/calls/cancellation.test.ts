@@ -6,9 +6,9 @@ import * as undici from 'undici';
 import { afterEach, expect, it } from 'vitest';
 import type { Calls } from './caller.ts';
 import { Parrot } from './testing/gen/parrot_pb.js';
-import { Stage } from './testing/stage.ts';
+import { CallsFixture } from './testing/stage.ts';
 
-const stage = new Stage();
+const stage = new CallsFixture();
 
 afterEach(() => stage.clear());
 

@@ -12,7 +12,7 @@ const withoutBody = new Set([204, 205, 304]);
 const abandoned = new FinalizationRegistry<Readable>((source) => source.destroy());
 
 /** Builds the Response that `fetch` would return for a response from `url`. */
-export function responseOf(
+export function toFetchResponse(
   fetched: RawFetchResponse,
   request: Request,
   url: URL,

@@ -4,9 +4,9 @@ import { runInNewContext } from 'node:vm';
 import * as zlib from 'node:zlib';
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
-import { failure, type Handler, Stage } from './testing/stage.ts';
+import { CallsFixture, type Handler, rejectionOf } from './testing/stage.ts';
 
-const stage = new Stage();
+const stage = new CallsFixture();
 afterEach(() => stage.clear());
 
 const patient = { holdfast: { timeoutMs: 15_000 } };
@@ -115,7 +115,7 @@ const serving = async (handler: Handler) => stage.calls([await stage.http(handle
 describe('a redirect', () => {
   it('a redirect loop fails with an error that names the limit', async () => {
     const calls = await serving((_, response) => response.writeHead(302, { location: '/' }).end());
-    expect((await failure(calls.fetch('http://a/', patient))).message).toContain(
+    expect((await rejectionOf(calls.fetch('http://a/', patient))).message).toContain(
       'the limit is 20 redirects',
     );
   });
@@ -172,7 +172,8 @@ describe('a streamed response', () => {
     const aborted = await calls.fetch('http://a/', { signal: controller.signal, ...patient });
     controller.abort(new Error('enough'));
     await expect(aborted.text()).rejects.toThrow('enough');
-    const read = (url: string, init = {}) => failure(calls.fetch(url, init).then((each) => each.text()));
+    const read = (url: string, init = {}) =>
+      rejectionOf(calls.fetch(url, init).then((each) => each.text()));
     const errors = await Promise.all([
       read('http://a/', { holdfast: { timeoutMs: 300 } }),
       read('http://a/'),
@@ -192,7 +193,9 @@ describe('a streamed response', () => {
     });
     expect(body.equals(await (await calls.fetch('http://a/', patient)).bytes())).toBe(true);
     const asked = { path: '/', timeoutMs: 15_000 };
-    expect((await failure(calls.request('a', asked))).message).toMatch(/16777216 bytes.*responseBytesMax/);
+    expect((await rejectionOf(calls.request('a', asked))).message).toMatch(
+      /16777216 bytes.*responseBytesMax/,
+    );
     const answer = await calls.request('a', { ...asked, responseBytesMax: body.length });
     expect(answer.bytes.length).toBe(body.length);
   });
@@ -215,7 +218,9 @@ it('verifies the body against the integrity option', async () => {
     integrity: `sha256-${createHash('sha256').update(text).digest('base64')}`,
   });
   expect(await (await calls.fetch('http://a/', { ...of('good'), ...patient })).text()).toBe('good');
-  expect((await failure(calls.fetch('http://a/', { ...of('bad'), ...patient }))).code).toBe('data_loss');
+  expect((await rejectionOf(calls.fetch('http://a/', { ...of('bad'), ...patient }))).code).toBe(
+    'data_loss',
+  );
 });
 
 it('accepts a 32 KiB response header, and names the limit when headers exceed it', async () => {
@@ -223,7 +228,9 @@ it('accepts a 32 KiB response header, and names the limit when headers exceed it
     response.writeHead(200, { 'x-large': 'x'.repeat(Number(url.slice(1))) }).end();
   });
   expect((await calls.fetch('http://a/32768', patient)).headers.get('x-large')).toHaveLength(32_768);
-  expect((await failure(calls.fetch('http://a/70000', patient))).message).toContain('limit of 65536 bytes');
+  expect((await rejectionOf(calls.fetch('http://a/70000', patient))).message).toContain(
+    'limit of 65536 bytes',
+  );
 });
 
 describe.each(['gzip', 'deflate', 'Deflate', 'br', 'zstd', 'gzip, br'] as const)(
@@ -245,7 +252,7 @@ describe.each(['gzip', 'deflate', 'Deflate', 'br', 'zstd', 'gzip, br'] as const)
         expect(await read()).toBe('a'.repeat(10_000));
       }
       for (const read of await readers(encoders[encoding](Buffer.alloc(10_001, 'a')))) {
-        expect((await failure(read())).message).toContain(
+        expect((await rejectionOf(read())).message).toContain(
           'decompressed response is larger than 10000 bytes',
         );
       }
@@ -253,7 +260,7 @@ describe.each(['gzip', 'deflate', 'Deflate', 'br', 'zstd', 'gzip, br'] as const)
 
     it('a truncated compressed response is an error', async () => {
       for (const read of await readers(encoders[encoding](Buffer.from('some text')).subarray(0, -3))) {
-        expect((await failure(read())).message).toMatch(/is not valid \w+ data/);
+        expect((await rejectionOf(read())).message).toMatch(/is not valid \w+ data/);
       }
     });
   },

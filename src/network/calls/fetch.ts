@@ -1,7 +1,7 @@
 import { authorityOf, HoldfastError } from '../../foundation/std/index.ts';
-import type { Caller, FetchInit, RequestOptions } from './caller.ts';
+import type { FetchInit, RequestOptions, TransportCaller } from './caller.ts';
 import { currentContext } from './context.ts';
-import { checkIntegrity, responseOf } from './fetch-response.ts';
+import { checkIntegrity, toFetchResponse } from './fetch-response.ts';
 import type { RawFetchResponse } from './http/fetched.ts';
 import { limits } from './limits.ts';
 
@@ -27,7 +27,7 @@ const bodyHeaders = [
  * other failure is a HoldfastError. One deadline covers all redirects.
  */
 export async function callAsFetch(
-  caller: Caller,
+  caller: TransportCaller,
   input: string | URL | Request,
   init: FetchInit | undefined,
   send: Send,
@@ -68,7 +68,7 @@ export async function callAsFetch(
       const isRedirect = redirectStatuses.has(fetched.status) && request.redirect !== 'manual';
       const next = isRedirect ? redirectTarget(fetched, url) : undefined;
       if (next === undefined && !(isRedirect && request.redirect === 'error')) {
-        const response = responseOf(fetched, request, url, redirects > 0, holdfast.responseBytesMax);
+        const response = toFetchResponse(fetched, request, url, redirects > 0, holdfast.responseBytesMax);
         if (request.integrity !== '') await checkIntegrity(response, request.integrity);
         return response;
       }
@@ -123,7 +123,7 @@ function badRedirect({ origin, pathname }: URL, why: string): HoldfastError {
 /** Buffers the request body before the call begins, so that it can be resent. The call timeout applies. */
 async function bodyOf(
   request: Request,
-  caller: Caller,
+  caller: TransportCaller,
   requestedMs: number | undefined,
 ): Promise<Uint8Array> {
   request.signal.throwIfAborted();

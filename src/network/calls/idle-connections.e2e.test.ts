@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { seedOf } from '../../foundation/host/acceptance/index.ts';
 import { checkIdleConnections } from './testing/closing-server.ts';
-import { Stage } from './testing/stage.ts';
+import { CallsFixture } from './testing/stage.ts';
 
-const stage = new Stage();
+const stage = new CallsFixture();
 const seed = seedOf(import.meta.url);
 
 afterEach(() => stage.clear());

@@ -1,9 +1,9 @@
 import * as undici from 'undici';
 import { afterEach, describe, expect, it } from 'vitest';
 import { limits } from './limits.ts';
-import { failure, type Handler, Stage } from './testing/stage.ts';
+import { CallsFixture, type Handler, rejectionOf } from './testing/stage.ts';
 
-const stage = new Stage();
+const stage = new CallsFixture();
 
 afterEach(() => stage.clear());
 
@@ -49,7 +49,7 @@ describe('an instance at its in-flight limit', () => {
     const first = calls.request('a', options);
     await arrived.promise;
     const second = calls.request('a', options);
-    const third = await failure(calls.request('a', options));
+    const third = await rejectionOf(calls.request('a', options));
     expect(third).toMatchObject({
       code: 'unavailable',
       mayHaveExecuted: false,
@@ -57,7 +57,7 @@ describe('an instance at its in-flight limit', () => {
     });
     expect(third.message).toContain('is too busy');
     const dispatched = calls.dispatcher().request({ origin: 'http://a', path: '/', method: 'GET' });
-    expect((await failure(dispatched)).retryAfterMs).toBe(limits.tooBusyRetryAfterMs);
+    expect((await rejectionOf(dispatched)).retryAfterMs).toBe(limits.tooBusyRetryAfterMs);
     expect(calls.explain('a')[0]).toMatchObject({
       queued: 1,
       inFlightMax: 1,
@@ -74,10 +74,10 @@ describe('an instance at its in-flight limit', () => {
     const arrived = Promise.withResolvers<void>();
     const port = await stage.http(() => arrived.resolve());
     const calls = stage.calls([port], { inFlightMax: 1 });
-    const first = failure(calls.request('a', { path: '/', timeoutMs: 15_000 }));
+    const first = rejectionOf(calls.request('a', { path: '/', timeoutMs: 15_000 }));
     await arrived.promise;
     const startedAtMs = performance.now();
-    const second = await failure(calls.request('a', { path: '/', timeoutMs: 15_000 }));
+    const second = await rejectionOf(calls.request('a', { path: '/', timeoutMs: 15_000 }));
     expect(second.retryAfterMs).toBe(limits.tooBusyRetryAfterMs);
     expect(performance.now() - startedAtMs).toBeGreaterThanOrEqual(limits.queueWaitMs - 1);
     await calls.close();
@@ -98,12 +98,12 @@ describe('fetch', () => {
     expect((await post()).status).toBe(500);
     expect((await post({ idempotent: true })).status).toBe(200);
     expect(seen).toBe(3);
-    const late = await failure(post({ timeoutMs: 120 }));
+    const late = await rejectionOf(post({ timeoutMs: 120 }));
     expect([late.code, late.message]).toEqual([
       'deadline_exceeded',
       expect.stringContaining('did not respond within 120 ms.'),
     ]);
-    const wrong = await failure(post({ attemptTimeoutMs: -1 }));
+    const wrong = await rejectionOf(post({ attemptTimeoutMs: -1 }));
     expect([wrong.code, wrong.message]).toEqual([
       'invalid_argument',
       'attemptTimeoutMs must be more than 0, not -1.',
@@ -118,7 +118,7 @@ describe('explain', () => {
     const calls = stage.calls([good, dead], { balance: 'round-robin', inFlightMax: 7 });
     expect(calls.explain()).toEqual([]);
     for (let index = 0; index < 4; index++) await calls.request('a', { path: '/' });
-    await failure(calls.request('nobody', { path: '/' }));
+    await rejectionOf(calls.request('nobody', { path: '/' }));
     expect(calls.explain().map(({ service }) => service)).toEqual(['a', 'nobody']);
     expect(calls.explain('nobody')).toMatchObject([{ lookup: 'unreachable', instances: [] }]);
     expect(calls.explain('a')).toMatchObject([

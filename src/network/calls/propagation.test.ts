@@ -7,9 +7,9 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { Calls } from './caller.ts';
 import { CallContext, runInContext } from './context.ts';
 import { Parrot } from './testing/gen/parrot_pb.js';
-import { Stage } from './testing/stage.ts';
+import { CallsFixture } from './testing/stage.ts';
 
-const stage = new Stage();
+const stage = new CallsFixture();
 
 afterEach(() => stage.clear());
 

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { attemptHeader } from './context.ts';
 import { limits } from './limits.ts';
-import { failure, Stage } from './testing/stage.ts';
+import { CallsFixture, rejectionOf } from './testing/stage.ts';
 
-const stage = new Stage();
+const stage = new CallsFixture();
 
 afterEach(() => stage.clear());
 
@@ -66,7 +66,7 @@ describe('fetch', () => {
     const calls = stage.calls([port]);
     const body = new ReadableStream({ pull: () => new Promise(() => {}) });
     const init = { method: 'POST', body, duplex: 'half', holdfast: { timeoutMs: 50 } } as const;
-    const error = await failure(calls.fetch('http://a/', init as RequestInit));
+    const error = await rejectionOf(calls.fetch('http://a/', init as RequestInit));
     expect(error).toMatchObject({ code: 'deadline_exceeded', mayHaveExecuted: false });
   });
 
@@ -78,7 +78,7 @@ describe('fetch', () => {
       },
     });
     const init = { method: 'POST', body, duplex: 'half' } as RequestInit;
-    const error = await failure(stage.calls([port]).fetch('http://a/', init));
+    const error = await rejectionOf(stage.calls([port]).fetch('http://a/', init));
     expect(error).toMatchObject({
       code: 'cancelled',
       message: 'The body of the request could not be read.',

@@ -7,9 +7,9 @@ import type { RequestOptions } from './caller.ts';
 import { CallContext, runInContext } from './context.ts';
 import type { EndpointState } from './core/explain.ts';
 import { Parrot } from './testing/gen/parrot_pb.js';
-import { failure, type Handler, Stage } from './testing/stage.ts';
+import { CallsFixture, type Handler, rejectionOf } from './testing/stage.ts';
 
-const stage = new Stage();
+const stage = new CallsFixture();
 
 afterEach(() => stage.clear());
 
@@ -149,9 +149,9 @@ describe('the attempt header', () => {
     const { port } = server.address() as AddressInfo;
     const calls = stage.calls([port, port]);
     const client = createClient(Parrot, calls.transport('a'));
-    await failure(client.say({ text: 'x' }));
+    await rejectionOf(client.say({ text: 'x' }));
     expect(heard).toEqual([undefined, '1']);
-    await failure(runInContext(contextOf(3), () => client.say({ text: 'x' })));
+    await rejectionOf(runInContext(contextOf(3), () => client.say({ text: 'x' })));
     expect(heard).toEqual([undefined, '1', '2']);
   });
 });
@@ -192,7 +192,7 @@ describe('an instance that accepts connections and never responds', () => {
       alone.request('a', { path: '/', timeoutMs: 300 }),
       two.request('a', { method: 'POST', path: '/', timeoutMs: 300 }),
     ]) {
-      const error = await failure(promise);
+      const error = await rejectionOf(promise);
       expect(error.code).toBe('deadline_exceeded');
       expect(error.message).toContain('did not respond within 300 ms.');
     }
@@ -212,7 +212,7 @@ describe('an instance that accepts connections and never responds', () => {
     const alone = stage.calls([silent.port]);
     for (const method of ['GET', 'POST']) {
       const options = { method, path: '/', timeoutMs, attemptTimeoutMs: 400 };
-      const error = await failure(alone.request('a', options));
+      const error = await rejectionOf(alone.request('a', options));
       expect([error.code, error.mayHaveExecuted]).toEqual(['deadline_exceeded', true]);
     }
   });

@@ -1,7 +1,7 @@
 import * as http2 from 'node:http2';
 import type * as net from 'node:net';
 import { authorityOf } from '../../foundation/std/index.ts';
-import { dial, isEncrypted, type Peer } from '../../foundation/tls/index.ts';
+import { type DialTarget, dial, isEncrypted } from '../../foundation/tls/index.ts';
 import { type CallConnection, type CallSink, type ClientCall, StreamedCall } from './client-call.ts';
 import { limits } from './limits.ts';
 import { contentType, FrameReader, type MessageReader } from './wire.ts';
@@ -26,7 +26,7 @@ export class GrpcConnection implements CallConnection {
   #timer: NodeJS.Timeout | undefined;
 
   /** `where` names the instance in errors. */
-  constructor(address: Peer, where: string) {
+  constructor(address: DialTarget, where: string) {
     this.where = where;
     this.#authority = authorityOf(address);
     this.#socket = dial(address, { ALPNProtocols: ['h2'] });

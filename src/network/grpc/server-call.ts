@@ -23,7 +23,7 @@ export type GrpcEvent =
     }
   | { readonly type: 'handler-threw'; readonly procedure: string; readonly error: unknown };
 
-export interface CallTerms {
+export interface ServerCallOptions {
   readonly clock: Clock;
   /** The timeout for receiving a single request message. The default is `limits.requestTimeoutMs`. */
   readonly requestTimeoutMs?: number | undefined;
@@ -55,7 +55,7 @@ export class ServerCall implements GrpcCall {
   readonly compression: Compression | undefined;
   /** Whether the handler has begun its response or has failed. A timeout by the server does not set it. */
   headersSent = false;
-  readonly #terms: CallTerms;
+  readonly #terms: ServerCallOptions;
   readonly #held: BufferedBytesCounter;
   readonly #startedAtMs: number;
   #heldBytes = 0;
@@ -72,7 +72,7 @@ export class ServerCall implements GrpcCall {
     procedure: string,
     stream: http2.ServerHttp2Stream,
     headers: http2.IncomingHttpHeaders,
-    terms: CallTerms,
+    terms: ServerCallOptions,
     held: BufferedBytesCounter,
   ) {
     this.procedure = procedure;

@@ -3,13 +3,13 @@ import type { DescMethod, DescMethodUnary } from '@bufbuild/protobuf';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { BufferedBytesCounter } from './held-bytes.ts';
 import { limits } from './limits.ts';
-import { type CallTerms, ServerCall } from './server-call.ts';
+import { ServerCall, type ServerCallOptions } from './server-call.ts';
 import type { GrpcService } from './service.ts';
 import { type StreamHandler, serveStream } from './streaming.ts';
-import { readOne, serveUnary, type UnaryHandler } from './unary.ts';
+import { readSingleMessage, serveUnary, type UnaryHandler } from './unary.ts';
 
 /** @internal */
-export interface GrpcServerOptions extends CallTerms {
+export interface GrpcServerOptions extends ServerCallOptions {
   readonly services: readonly GrpcService[];
   /** Runs each call's handler, for example inside the context its headers give. */
   readonly around?: ((call: ServerCall, handle: () => void) => void) | undefined;
@@ -122,7 +122,7 @@ export class GrpcServer {
     const { method, handler } = procedure;
     call.start(method.methodKind === 'unary' || method.methodKind === 'server_streaming');
     if (method.methodKind === 'unary') {
-      readOne(call, (message) => {
+      readSingleMessage(call, (message) => {
         this.#around(call, () =>
           serveUnary(method as DescMethodUnary, handler as UnaryHandler, message, call),
         );

@@ -7,7 +7,7 @@ import { compressedFrameOf, FrameReader } from './wire.ts';
 export type UnaryHandler = (request: unknown, call: GrpcCall) => unknown;
 
 /** Reads exactly one message, followed by the end of the stream. */
-export function readOne(call: ServerCall, take: (message: Buffer) => void): void {
+export function readSingleMessage(call: ServerCall, take: (message: Buffer) => void): void {
   const { stream } = call;
   const reader = new FrameReader();
   reader.encoding = call.headers['grpc-encoding'];

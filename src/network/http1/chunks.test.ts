@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { ChunkReader, FieldNames, incomplete, limits } from './index.ts';
-import type { Outcome } from './testing/messages.ts';
+import type { ParseResult } from './testing/messages.ts';
 import { readInAllSplits } from './testing/splits.ts';
 
 const head = 'POST / HTTP/1.1\r\nHost: shop\r\nTransfer-Encoding: chunked\r\n\r\n';
 const next = 'GET /next HTTP/1.1\r\nHost: shop\r\n\r\n';
-const read = (body: string): Outcome => readInAllSplits(head + body + next);
+const read = (body: string): ParseResult => readInAllSplits(head + body + next);
 
 describe('chunked encoding', () => {
   it.each([

@@ -2,7 +2,7 @@ import { carriageReturn, lineFeed } from './characters.ts';
 import { type FieldNames, field } from './field-names.ts';
 import { HeadReader, incomplete, refused } from './head.ts';
 import type { Http1Limits } from './limits.ts';
-import { malformed, type Problem } from './problem.ts';
+import { badRequestProblem, type Problem } from './problem.ts';
 
 const phase = {
   size: 0,
@@ -69,16 +69,17 @@ export class ChunkReader {
       case phase.extension:
         return this.#takeExtension(byte);
       case phase.sizeEnd:
-        if (byte !== lineFeed) return malformed('The size of a chunk ends with a bare carriage return.');
+        if (byte !== lineFeed)
+          return badRequestProblem('The size of a chunk ends with a bare carriage return.');
         if (this.#size > 0) this.#phase = phase.data;
         else this.#startTrailer();
         return undefined;
       case phase.dataEnd:
         this.#phase = phase.dataEndLine;
-        return byte === carriageReturn ? undefined : malformed('A chunk is longer than its size.');
+        return byte === carriageReturn ? undefined : badRequestProblem('A chunk is longer than its size.');
       default:
         this.#startSize();
-        return byte === lineFeed ? undefined : malformed('A chunk is longer than its size.');
+        return byte === lineFeed ? undefined : badRequestProblem('A chunk is longer than its size.');
     }
   }
 
@@ -86,14 +87,14 @@ export class ChunkReader {
     const digit = hexDigits[byte] as number;
     if (digit < 16) {
       // More digits would not fit in a number, and leading zeros have no use.
-      if (++this.#digits > 12) return malformed('A chunk has a size with too many digits.');
+      if (++this.#digits > 12) return badRequestProblem('A chunk has a size with too many digits.');
       this.#size = this.#size * 16 + digit;
       return undefined;
     }
-    if (this.#digits === 0) return malformed('A chunk has no size in hexadecimal digits.');
+    if (this.#digits === 0) return badRequestProblem('A chunk has no size in hexadecimal digits.');
     if (byte === carriageReturn) this.#phase = phase.sizeEnd;
     else if (byte === semicolon) this.#startExtension();
-    else return malformed('A chunk has a size that is not hexadecimal.');
+    else return badRequestProblem('A chunk has a size that is not hexadecimal.');
     return undefined;
   }
 
@@ -101,10 +102,10 @@ export class ChunkReader {
     if (byte !== carriageReturn) {
       this.#extension += String.fromCharCode(byte);
       const isTooLong = ++this.#extensionsLength > this.#limits.chunkExtensionBytesMax;
-      return isTooLong ? malformed('The extensions of the chunks are too long.') : undefined;
+      return isTooLong ? badRequestProblem('The extensions of the chunks are too long.') : undefined;
     }
     this.#phase = phase.sizeEnd;
-    return extensions.test(this.#extension) ? undefined : malformed('A chunk has a bad extension.');
+    return extensions.test(this.#extension) ? undefined : badRequestProblem('A chunk has a bad extension.');
   }
 
   #startExtension(): void {
@@ -130,7 +131,7 @@ export class ChunkReader {
     for (let index = 0; index < this.trailer.fieldCount; index++) {
       // Headers that affect framing or routing are not allowed in trailers (RFC 9110, 6.5.1).
       if (this.trailer.codeAt(index) !== field.ordinary) {
-        this.problem = malformed(
+        this.problem = badRequestProblem(
           `The trailer has a header that must not be there: ${this.trailer.nameAt(index)}.`,
         );
         return refused;

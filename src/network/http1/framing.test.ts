@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { connectionOptions, option, parseContentLength } from './framing.ts';
+import { connectionOptionBits, connectionOptions, parseContentLength } from './framing.ts';
 import { FieldNames, field, HeadReader, limits } from './index.ts';
 
 describe('Content-Length', () => {
@@ -25,7 +25,7 @@ describe('the Connection header', () => {
   it('Connection marks the headers that it names as hop-by-hop, in any case and position', () => {
     const fields = ['X-Secret: 1', 'A: 2', 'x-secret: 3', 'X-SECRET-NOT: 4'];
     expect(read('close , \tX-secret', ...fields)).toEqual({
-      options: option.close,
+      options: connectionOptionBits.close,
       hops: ['X-Secret: 1', 'x-secret: 3'],
     });
   });

@@ -6,8 +6,9 @@ export const chunked = -1;
 /** The length of a response body that ends when the connection closes. */
 export const untilClose = -2;
 
-export const badLength = 'Content-Length must be there once, and be a whole number without leading zeros.';
-export const badCoding = 'Transfer-Encoding must be there once, and be "chunked".';
+export const invalidLengthProblem =
+  'Content-Length must be there once, and be a whole number without leading zeros.';
+export const invalidCodingProblem = 'Transfer-Encoding must be there once, and be "chunked".';
 
 /**
  * Parses a Content-Length of decimal digits only. Parsers disagree on `+5`, `0x5`, `5, 5` and an empty value,
@@ -34,15 +35,15 @@ export function isChunked(head: HeadReader, index: number): boolean {
 }
 
 /** The options of `Connection`, as bits, because the header may be repeated. */
-export const option = { close: 1, keepAlive: 2, upgrade: 4 } as const;
+export const connectionOptionBits = { close: 1, keepAlive: 2, upgrade: 4 } as const;
 
 /**
  * Parses one Connection header, and marks the headers that it names as hop-by-hop. Headers with a meaning
  * here, such as Host, cannot be removed that way.
  */
 export function connectionOptions(head: HeadReader, value: string): number {
-  if (value === 'keep-alive') return option.keepAlive;
-  if (value === 'close') return option.close;
+  if (value === 'keep-alive') return connectionOptionBits.keepAlive;
+  if (value === 'close') return connectionOptionBits.close;
   const options = value.toLowerCase().split(',');
   const names = new Set(options.map((option) => option.trim()));
   for (let index = 0; index < head.fieldCount; index++) {
@@ -50,13 +51,16 @@ export function connectionOptions(head: HeadReader, value: string): number {
       head.recode(index, field.hop);
   }
   return (
-    (names.has('close') ? option.close : 0) |
-    (names.has('keep-alive') ? option.keepAlive : 0) |
-    (names.has('upgrade') ? option.upgrade : 0)
+    (names.has('close') ? connectionOptionBits.close : 0) |
+    (names.has('keep-alive') ? connectionOptionBits.keepAlive : 0) |
+    (names.has('upgrade') ? connectionOptionBits.upgrade : 0)
   );
 }
 
 /** `close` takes precedence over `keep-alive` (RFC 9112, 9.3). */
-export function staysOpen(options: number, isHttp10: boolean): boolean {
-  return (options & option.close) === 0 && (!isHttp10 || (options & option.keepAlive) !== 0);
+export function isPersistentConnection(options: number, isHttp10: boolean): boolean {
+  return (
+    (options & connectionOptionBits.close) === 0 &&
+    (!isHttp10 || (options & connectionOptionBits.keepAlive) !== 0)
+  );
 }

@@ -1,6 +1,6 @@
 import {
   carriageReturn,
-  classes,
+  classBits,
   colon,
   lineFeed,
   space,
@@ -11,7 +11,7 @@ import {
 } from './characters.ts';
 import type { FieldNames } from './field-names.ts';
 import type { Http1Limits } from './limits.ts';
-import { malformed, type Problem } from './problem.ts';
+import { badRequestProblem, type Problem } from './problem.ts';
 
 /** `take` needs more bytes. */
 export const incomplete = -1;
@@ -207,7 +207,7 @@ export class HeadReader {
           if (++at === stop) break;
         } else {
           if (place === places.length - stride) return this.#refuse(this.#tooLarge());
-          if (((classes[byte] as number) & tokenByteBit) === 0) return this.#refuse(badName(byte, true));
+          if (((classBits[byte] as number) & tokenByteBit) === 0) return this.#refuse(badName(byte, true));
           next = phase.name;
         }
       }
@@ -257,7 +257,8 @@ export class HeadReader {
   #tooLarge(): Problem {
     const { headBytesMax, fieldsMax } = this.#limits;
     if (this.lineLength === 0 && this.#start === phase.start) {
-      if (!this.text.includes(' ')) return malformed('The first line has a method that is too long.');
+      if (!this.text.includes(' '))
+        return badRequestProblem('The first line has a method that is too long.');
       return { status: 414, message: `The address is too long: ${headBytesMax} bytes are allowed.` };
     }
     const message = `The header is too large: ${headBytesMax} bytes and ${fieldsMax} headers are allowed.`;
@@ -272,26 +273,26 @@ const isSpace = (byte: number | undefined): boolean => byte === space || byte ==
 /** Returns the offset of the first byte that is not in the class. */
 function skip(bytes: Buffer, from: number, stop: number, wanted: number): number {
   let at = from;
-  while (at < stop && ((classes[bytes[at] as number] as number) & wanted) !== 0) at++;
+  while (at < stop && ((classBits[bytes[at] as number] as number) & wanted) !== 0) at++;
   return at;
 }
 
-const bareReturn = malformed('A line ends with a bare carriage return.');
-const emptyLines = malformed('There are too many empty lines before the request.');
+const bareReturn = badRequestProblem('A line ends with a bare carriage return.');
+const emptyLines = badRequestProblem('There are too many empty lines before the request.');
 
 function badLine(byte: number): Problem {
-  if (byte === lineFeed) return malformed('The first line ends with a bare line feed.');
-  return malformed('The first line has a character that is not allowed: percent-encode it.');
+  if (byte === lineFeed) return badRequestProblem('The first line ends with a bare line feed.');
+  return badRequestProblem('The first line has a character that is not allowed: percent-encode it.');
 }
 
 function badName(byte: number, isFirst: boolean): Problem {
-  if (isFirst && (byte === space || byte === tab)) return malformed('A header is folded.');
-  if (byte === lineFeed || byte === carriageReturn) return malformed('A header line has no colon.');
-  if (byte === space || byte === tab) return malformed('A header has a space before its colon.');
-  return malformed('A header has a name that is not valid.');
+  if (isFirst && (byte === space || byte === tab)) return badRequestProblem('A header is folded.');
+  if (byte === lineFeed || byte === carriageReturn) return badRequestProblem('A header line has no colon.');
+  if (byte === space || byte === tab) return badRequestProblem('A header has a space before its colon.');
+  return badRequestProblem('A header has a name that is not valid.');
 }
 
 function badValue(byte: number): Problem {
-  if (byte === lineFeed) return malformed('A header line ends with a bare line feed.');
-  return malformed('A header has a control character in its value.');
+  if (byte === lineFeed) return badRequestProblem('A header line ends with a bare line feed.');
+  return badRequestProblem('A header has a control character in its value.');
 }

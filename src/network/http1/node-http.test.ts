@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { duplexPair } from 'node:stream';
 import { expect, it } from 'vitest';
 import { Prng } from '../../foundation/std/index.ts';
-import { outcomeOf } from './testing/messages.ts';
+import { parseResultOf } from './testing/messages.ts';
 import { mutatedMessages } from './testing/mutated.ts';
 
 interface Seen {
@@ -41,7 +41,7 @@ it('node:http parses accepted requests identically or rejects them', async () =>
   let compared = 0;
   for (let seed = 1; seed <= 400; seed++) {
     const text = mutatedMessages(new Prng(seed), 'requests');
-    const { messages, isBetween } = outcomeOf([Buffer.from(text, 'latin1')]);
+    const { messages, isBetween } = parseResultOf([Buffer.from(text, 'latin1')]);
     if (!isBetween) continue;
     const ours = messages.map(({ about, body }) => ({ method: about.method, target: about.target, body }));
     const theirs = await seenByNode(text);

@@ -6,4 +6,4 @@ export interface Problem {
   readonly message: string;
 }
 
-export const malformed = (message: string): Problem => ({ status: 400, message });
+export const badRequestProblem = (message: string): Problem => ({ status: 400, message });

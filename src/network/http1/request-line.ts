@@ -1,6 +1,6 @@
 import { isAuthority } from '../../foundation/std/index.ts';
-import { classes, space, tokenByteBit } from './characters.ts';
-import { malformed, type Problem } from './problem.ts';
+import { classBits, space, tokenByteBit } from './characters.ts';
+import { badRequestProblem, type Problem } from './problem.ts';
 
 const hash = 0x23;
 const dot = 0x2e;
@@ -11,7 +11,7 @@ const dot = 0x2e;
  */
 export function methodLengthOf(text: string, targetEnd: number): number {
   let at = 0;
-  while (at < targetEnd && ((classes[text.charCodeAt(at)] as number) & tokenByteBit) !== 0) at++;
+  while (at < targetEnd && ((classBits[text.charCodeAt(at)] as number) & tokenByteBit) !== 0) at++;
   const length = at;
   if (at + 1 >= targetEnd || text.charCodeAt(at) !== space) return 0;
   for (at++; at < targetEnd; at++) {
@@ -35,13 +35,15 @@ interface Target {
 }
 
 /** Reads a target that does not begin with a slash (RFC 9112, 3.2.2 to 3.2.4). */
-export function readOtherTarget(method: string, target: string): Target | Problem {
+export function readNonOriginTarget(method: string, target: string): Target | Problem {
   if (method === 'CONNECT') {
-    return isAuthority(target) ? { target, host: undefined } : malformed('CONNECT names no host and port.');
+    return isAuthority(target)
+      ? { target, host: undefined }
+      : badRequestProblem('CONNECT names no host and port.');
   }
   if (target === '*' && method === 'OPTIONS') return { target, host: undefined };
   const [, host, path] = absoluteForm.exec(target) ?? [];
-  if (host === undefined || path === undefined || !isAuthority(host)) return malformed(badTarget);
+  if (host === undefined || path === undefined || !isAuthority(host)) return badRequestProblem(badTarget);
   if (path === '' && method === 'OPTIONS') return { target: '*', host };
   return { target: path.startsWith('/') ? path : `/${path}`, host };
 }

@@ -1,19 +1,19 @@
 import { isAuthority } from '../../foundation/std/index.ts';
 import { type FieldNames, field } from './field-names.ts';
 import {
-  badCoding,
-  badLength,
   chunked,
+  connectionOptionBits,
   connectionOptions,
+  invalidCodingProblem,
+  invalidLengthProblem,
   isChunked,
-  option,
+  isPersistentConnection,
   parseContentLength,
-  staysOpen,
 } from './framing.ts';
 import { HeadReader, incomplete, refused } from './head.ts';
 import type { Http1Limits } from './limits.ts';
-import { malformed, type Problem } from './problem.ts';
-import { methodLengthOf, readOtherTarget } from './request-line.ts';
+import { badRequestProblem, type Problem } from './problem.ts';
+import { methodLengthOf, readNonOriginTarget } from './request-line.ts';
 
 /** Reads one request head after another from a connection, and where each body ends (RFC 9112, 6.3). */
 export class RequestReader {
@@ -57,7 +57,9 @@ export class RequestReader {
     const targetEnd = lineLength - ' HTTP/1.1'.length;
     const methodLength = methodLengthOf(text, targetEnd);
     if (methodLength === 0) {
-      return malformed('The first line is not a request: it has a method, an address and HTTP/1.1.');
+      return badRequestProblem(
+        'The first line is not a request: it has a method, an address and HTTP/1.1.',
+      );
     }
     if (!text.startsWith('1.', lineLength - 3)) {
       return { status: 505, message: 'Only HTTP/1.1 and HTTP/1.0 are spoken here.' };
@@ -83,17 +85,18 @@ export class RequestReader {
       const value = head.valueAt(index);
       switch (code) {
         case field.host:
-          if (this.host !== undefined) return malformed('There is more than one Host.');
-          if (!isAuthority(value)) return malformed('Host is not a host name with an optional port.');
+          if (this.host !== undefined) return badRequestProblem('There is more than one Host.');
+          if (!isAuthority(value))
+            return badRequestProblem('Host is not a host name with an optional port.');
           this.host = value;
           break;
         case field.contentLength:
-          if (length !== undefined) return malformed(badLength);
+          if (length !== undefined) return badRequestProblem(invalidLengthProblem);
           length = parseContentLength(value);
-          if (length === undefined) return malformed(badLength);
+          if (length === undefined) return badRequestProblem(invalidLengthProblem);
           break;
         case field.transferEncoding:
-          if (hasCoding || !isChunked(head, index)) return malformed(badCoding);
+          if (hasCoding || !isChunked(head, index)) return badRequestProblem(invalidCodingProblem);
           hasCoding = true;
           break;
         case field.connection:
@@ -107,24 +110,24 @@ export class RequestReader {
       }
     }
 
-    if (this.host === undefined && !this.isHttp10) return malformed('Host is missing.');
+    if (this.host === undefined && !this.isHttp10) return badRequestProblem('Host is missing.');
     // Two parsers might each trust a different header: request smuggling (RFC 9112, 6.1 and 11.2).
     if (hasCoding && length !== undefined) {
-      return malformed('There is both a Content-Length and a Transfer-Encoding.');
+      return badRequestProblem('There is both a Content-Length and a Transfer-Encoding.');
     }
-    if (hasCoding && this.isHttp10) return malformed('HTTP/1.0 knows no Transfer-Encoding.');
+    if (hasCoding && this.isHttp10) return badRequestProblem('HTTP/1.0 knows no Transfer-Encoding.');
 
     this.bodyLength = hasCoding ? chunked : (length ?? 0);
-    this.isKeptAlive = staysOpen(options, this.isHttp10);
+    this.isKeptAlive = isPersistentConnection(options, this.isHttp10);
     // Neither Upgrade nor Expect applies to HTTP/1.0 (RFC 9110, 7.8 and 10.1.1).
-    this.upgrade = (options & option.upgrade) !== 0 && !this.isHttp10 ? upgrade : undefined;
+    this.upgrade = (options & connectionOptionBits.upgrade) !== 0 && !this.isHttp10 ? upgrade : undefined;
     this.expectsContinue = expects && this.bodyLength !== 0 && !this.isHttp10;
     return undefined;
   }
 
   #readTarget(): Problem | undefined {
     if (this.target.startsWith('/')) return undefined;
-    const read = readOtherTarget(this.method, this.target);
+    const read = readNonOriginTarget(this.method, this.target);
     if ('status' in read) return read;
     this.target = read.target;
     // An absolute-form target overrides the Host header (RFC 9112, 3.2.2).

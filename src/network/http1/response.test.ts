@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { chunked, untilClose } from './index.ts';
-import type { Outcome } from './testing/messages.ts';
+import type { ParseResult } from './testing/messages.ts';
 import { readInAllSplits } from './testing/splits.ts';
 
-const read = (method: string, ...lines: string[]): Outcome =>
+const read = (method: string, ...lines: string[]): ParseResult =>
   readInAllSplits(`${lines.join('\r\n')}\r\n\r\n`, { answersTo: [method] });
 
 const about = (method: string, ...lines: string[]) => read(method, ...lines).messages[0]?.about;

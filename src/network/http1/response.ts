@@ -1,17 +1,17 @@
 import { type FieldNames, field } from './field-names.ts';
 import {
-  badCoding,
-  badLength,
   chunked,
   connectionOptions,
+  invalidCodingProblem,
+  invalidLengthProblem,
   isChunked,
+  isPersistentConnection,
   parseContentLength,
-  staysOpen,
   untilClose,
 } from './framing.ts';
 import { HeadReader, incomplete, refused } from './head.ts';
 import type { Http1Limits } from './limits.ts';
-import { malformed, type Problem } from './problem.ts';
+import { badRequestProblem, type Problem } from './problem.ts';
 
 const statusLine = /^HTTP\/1\.([01]) ([1-9]\d\d)(?: |$)/;
 
@@ -47,7 +47,7 @@ export class ResponseReader {
   #read(method: string): Problem | undefined {
     const { head } = this;
     const [, minor, status] = statusLine.exec(head.text.slice(0, head.lineLength)) ?? [];
-    if (status === undefined) return malformed('The first line is not a status line.');
+    if (status === undefined) return badRequestProblem('The first line is not a status line.');
     const isHttp10 = minor === '0';
     this.status = Number(status);
 
@@ -59,25 +59,26 @@ export class ResponseReader {
       if (code < field.contentLength || code > field.connection) continue;
       const value = head.valueAt(index);
       if (code === field.contentLength) {
-        if (length !== undefined) return malformed(badLength);
+        if (length !== undefined) return badRequestProblem(invalidLengthProblem);
         length = parseContentLength(value);
-        if (length === undefined) return malformed(badLength);
+        if (length === undefined) return badRequestProblem(invalidLengthProblem);
       } else if (code === field.transferEncoding) {
-        if (hasCoding || !isChunked(head, index)) return malformed(badCoding);
+        if (hasCoding || !isChunked(head, index)) return badRequestProblem(invalidCodingProblem);
         hasCoding = true;
       } else {
         options |= connectionOptions(head, value);
       }
     }
 
-    if (hasCoding && (length !== undefined || isHttp10)) return malformed(badCoding);
+    if (hasCoding && (length !== undefined || isHttp10)) return badRequestProblem(invalidCodingProblem);
     const isNeverWithBody = this.status < 200 || this.status === 204;
     const isBodiless = isNeverWithBody || method === 'HEAD' || this.status === 304;
     this.bodyLength = isBodiless ? 0 : hasCoding ? chunked : (length ?? untilClose);
 
     // A server that declares a body where none is allowed may send it, which would corrupt the next response.
     const isDoubtful = isNeverWithBody && (hasCoding || (length ?? 0) > 0);
-    this.isKeptAlive = staysOpen(options, isHttp10) && this.bodyLength !== untilClose && !isDoubtful;
+    this.isKeptAlive =
+      isPersistentConnection(options, isHttp10) && this.bodyLength !== untilClose && !isDoubtful;
     return undefined;
   }
 }

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import type { Prng } from '../../foundation/std/index.ts';
 import { forSeeds } from '../../foundation/std/testing/index.ts';
 import { FieldNames, field, HeadReader, limits } from './index.ts';
-import { outcomeOf, type ReadOptions } from './testing/messages.ts';
+import { parseResultOf, type ReadOptions } from './testing/messages.ts';
 import { mutatedMessages } from './testing/mutated.ts';
-import { expectSame } from './testing/splits.ts';
+import { expectSameParseResult } from './testing/splits.ts';
 
 function randomPieces(prng: Prng, bytes: Buffer): Buffer[] {
   const pieces: Buffer[] = [];
@@ -29,12 +29,12 @@ it.each([
   let refused = 0;
   forSeeds(2_000, (prng) => {
     const bytes = Buffer.from(mutatedMessages(prng, kind), 'latin1');
-    const outcome = outcomeOf([bytes], options);
+    const outcome = parseResultOf([bytes], options);
     if (outcome.isBetween) whole++;
     if (outcome.problem !== undefined) refused++;
     for (let n = 0; n < 4; n++) {
       const pieces = randomPieces(prng, bytes);
-      expectSame(outcome, outcomeOf(pieces, options), JSON.stringify(pieces.map(String)));
+      expectSameParseResult(outcome, parseResultOf(pieces, options), JSON.stringify(pieces.map(String)));
     }
   });
   // The test is meaningful only if both valid and rejected inputs are frequent.

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isKeyDue, keysInOrder, keysKeptFromMs } from './key-order.ts';
+import { isKeyRotationDue, keyRetentionCutoffMs, signingKeyFirst } from './key-order.ts';
 import { limits } from './limits.ts';
 
 const { keyAnnouncedMs, keyRotationMs, tokenLifetimeMs } = limits;
@@ -8,20 +8,20 @@ const at = (createdAtMs: number) => ({ createdAtMs });
 describe('signing keys', () => {
   it('signing keys are used only after verifiers have had time to fetch them', () => {
     const [old, next] = [at(0), at(keyRotationMs)];
-    expect(keysInOrder([old, next], keyRotationMs + keyAnnouncedMs - 1)).toEqual([old, next]);
-    expect(keysInOrder([old, next], keyRotationMs + keyAnnouncedMs)).toEqual([next, old]);
-    expect(keysInOrder([at(5)], 5)).toEqual([at(5)]);
-    expect(keysInOrder([], 5)).toEqual([]);
+    expect(signingKeyFirst([old, next], keyRotationMs + keyAnnouncedMs - 1)).toEqual([old, next]);
+    expect(signingKeyFirst([old, next], keyRotationMs + keyAnnouncedMs)).toEqual([next, old]);
+    expect(signingKeyFirst([at(5)], 5)).toEqual([at(5)]);
+    expect(signingKeyFirst([], 5)).toEqual([]);
   });
 
   it('signing keys rotate on schedule, and are kept while their tokens may be valid', () => {
     expect([
-      isKeyDue([], 0),
-      isKeyDue([at(0)], keyRotationMs - 1),
-      isKeyDue([at(0)], keyRotationMs),
+      isKeyRotationDue([], 0),
+      isKeyRotationDue([at(0)], keyRotationMs - 1),
+      isKeyRotationDue([at(0)], keyRotationMs),
     ]).toEqual([true, false, true]);
     const lastSignedMs = keyRotationMs + keyAnnouncedMs;
-    const keptFrom = (nowMs) => keysKeptFromMs([at(0), at(keyRotationMs)], nowMs, tokenLifetimeMs);
+    const keptFrom = (nowMs) => keyRetentionCutoffMs([at(0), at(keyRotationMs)], nowMs, tokenLifetimeMs);
     expect(keptFrom(lastSignedMs + tokenLifetimeMs)).toBe(0);
     expect(keptFrom(lastSignedMs + 2 * tokenLifetimeMs)).toBe(keyRotationMs);
   });

@@ -15,7 +15,11 @@ export interface RequiredClaims {
   readonly currentDate: Date;
 }
 
-export function rejectionOf(error: errors.JOSEError, token: string, expected: RequiredClaims): Rejection {
+export function tokenRejectionOf(
+  error: errors.JOSEError,
+  token: string,
+  expected: RequiredClaims,
+): Rejection {
   if (error instanceof errors.JWTExpired) {
     const agoS = Math.round(expected.currentDate.getTime() / 1_000 - Number(error.payload.exp));
     return { kind: 'expired', reason: `The token expired ${agoS} s ago.` };

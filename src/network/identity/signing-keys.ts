@@ -2,7 +2,7 @@ import type { Kysely } from 'kysely';
 import type { Clock } from '../../foundation/host/index.ts';
 import { must } from '../../foundation/std/index.ts';
 import { type TokenContent, TokenIssuer } from './issuer.ts';
-import { isKeyDue, keysInOrder, keysKeptFromMs } from './key-order.ts';
+import { isKeyRotationDue, keyRetentionCutoffMs, signingKeyFirst } from './key-order.ts';
 import { createSigningKey, exportSigningKey, importSigningKey, KeySet, type PublicKeys } from './keys.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the database has the tables of any service.
@@ -62,9 +62,9 @@ export class SigningKeys {
   async refresh(): Promise<void> {
     const nowMs = Math.round(this.#clock.wallMs());
     let stored = await this.#storedIn(this.#database);
-    if (isKeyDue(stored, nowMs)) stored = await this.#addNext(nowMs);
+    if (isKeyRotationDue(stored, nowMs)) stored = await this.#addNext(nowMs);
     const [first, ...others] = await Promise.all(
-      keysInOrder(stored, nowMs).map(({ secret }) => importSigningKey(secret)),
+      signingKeyFirst(stored, nowMs).map(({ secret }) => importSigningKey(secret)),
     );
     this.#keys = new KeySet([must(first, 'a key'), ...others], stored.length);
     this.#issuer = new TokenIssuer(this.#options.issuer, this.#keys, this.#clock);
@@ -77,10 +77,10 @@ export class SigningKeys {
     return this.#database.exclusively(async (tx) => {
       // Another instance may have created the key first.
       const before = await this.#storedIn(tx);
-      if (!isKeyDue(before, nowMs)) return before;
+      if (!isKeyRotationDue(before, nowMs)) return before;
       await tx
         .deleteFrom(table)
-        .where('created_at_ms', '<', keysKeptFromMs(before, nowMs, lifetimeMs))
+        .where('created_at_ms', '<', keyRetentionCutoffMs(before, nowMs, lifetimeMs))
         .execute();
       await tx.insertInto(table).values({ id: next.id, secret, created_at_ms: nowMs }).execute();
       return this.#storedIn(tx);

@@ -3,7 +3,7 @@ import type { Clock } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { KeySource } from './key-source.ts';
 import { limits } from './limits.ts';
-import { type Rejection, rejectionOf } from './rejection.ts';
+import { type Rejection, tokenRejectionOf } from './rejection.ts';
 
 /** The user of a verified token. */
 export interface Identity {
@@ -121,7 +121,7 @@ export class TokenVerifier {
         this.#bad.set(token, clock.wallMs() + limits.refusedKeptMs);
         dropFirst(this.#bad, limits.refusedKept);
       }
-      return this.#reject(rejectionOf(error, token, { ...options, audience }));
+      return this.#reject(tokenRejectionOf(error, token, { ...options, audience }));
     }
   }
 

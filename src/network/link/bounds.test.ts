@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { Links, parseAddress } from './index.ts';
 import { MisbehavingPeer } from './testing/rogue.ts';
-import { type LinkFixture, linkedProcesses, processes } from './testing/stage.ts';
-import { simulatedStage, stages } from './testing/stages.ts';
+import { type LinkFixture, linkedProcesses, startProcesses } from './testing/stage.ts';
+import { linkFixtures, simulatedLinkFixture } from './testing/stages.ts';
 
 function codeOf(run: () => unknown): string | undefined {
   try {
@@ -43,7 +43,7 @@ describe('parseAddress', () => {
 
 describe('Links', () => {
   it('rejects an invalid session, cluster key or address', () => {
-    const { host } = simulatedStage().place(0);
+    const { host } = simulatedLinkFixture().place(0);
     const listener = { up: () => {}, down: () => {}, message: () => {} };
     const make = (changes: object) => () =>
       new Links({ host, address: 'a:1', session: 's', listener, ...changes });
@@ -56,12 +56,12 @@ describe('Links', () => {
   });
 });
 
-describe.each(stages)('the number of links: %s', (_name, make: () => LinkFixture) => {
+describe.each(linkFixtures)('the number of links: %s', (_name, make: () => LinkFixture) => {
   it('linksMax limits both outgoing and incoming links', async () => {
     const stage = make();
     const open = { clusterKey: undefined };
     const [a, b] = await linkedProcesses(stage, { ...open, limits: { linksMax: 1 } }, open);
-    const [c] = await processes(stage, { at: 2, session: 'another' });
+    const [c] = await startProcesses(stage, { at: 2, session: 'another' });
     expect(codeOf(() => a.connect(c))).toBe('resource_exhausted');
     const larger = new MisbehavingPeer(stage.place(2).host, a, 'z:1');
     await stage.until(() => larger.refused !== undefined, 'it is refused');

@@ -10,14 +10,14 @@ import { must } from '../../foundation/std/index.ts';
 import { FrameReader } from './frame-reader.ts';
 import type { LinkLimits } from './limits.ts';
 import type { DownReason } from './link.ts';
-import { Outbox } from './outbox.ts';
+import { OutgoingFrameBuffer } from './outbox.ts';
 import { pauseTolerantTimer } from './patient-timer.ts';
 import { magic } from './wire.ts';
 
 export type LinkHost = Pick<Host, 'clock' | 'random' | 'network' | 'faults'>;
 
 /** The consumer of a channel: first the handshake, then the link. */
-export interface ChannelListener {
+export interface FrameChannelListener {
   opened?(): void;
   frame(type: number, kind: number, id: number, payload: Uint8Array): void;
   /** Called when bytes arrive, before their frames are delivered. */
@@ -35,15 +35,15 @@ export interface ChannelListener {
  * its end, and stay here while the connection's queue is full. Invariant: the user gets no callback after
  * `broke`, `finish` or `destroy`.
  */
-export class Channel implements ConnectionHandlers {
-  readonly out = new Outbox();
+export class FrameChannel implements ConnectionHandlers {
+  readonly out = new OutgoingFrameBuffer();
   readonly dialled: boolean;
-  user: ChannelListener;
+  user: FrameChannelListener;
   readonly #host: LinkHost;
   readonly #limits: LinkLimits;
   readonly #reader: FrameReader;
   readonly #onInput: () => void;
-  readonly #onGone: (channel: Channel) => void;
+  readonly #onGone: (channel: FrameChannel) => void;
   readonly #inward: Lane;
   readonly #outward: Lane;
   #connection: Connection | undefined;
@@ -64,11 +64,11 @@ export class Channel implements ConnectionHandlers {
     readonly dialled: boolean;
     /** The peer's address, if already known. */
     readonly address: string | undefined;
-    readonly user: ChannelListener;
+    readonly user: FrameChannelListener;
     /** Called before input from the connection is processed. */
     readonly onInput: () => void;
     /** Called last, once the connection is closed. */
-    readonly onGone: (channel: Channel) => void;
+    readonly onGone: (channel: FrameChannel) => void;
   }) {
     this.#host = options.host;
     this.#limits = options.limits;
@@ -94,7 +94,7 @@ export class Channel implements ConnectionHandlers {
   }
 
   /** Hands the channel to its link after the handshake, and raises the frame size limit to that of a link. */
-  admit(user: ChannelListener): void {
+  admit(user: FrameChannelListener): void {
     this.user = user;
     this.#reader.payloadBytesMax = this.#limits.payloadBytesMax;
   }

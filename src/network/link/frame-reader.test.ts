@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { seedOf } from '../../foundation/host/acceptance/index.ts';
 import { Prng } from '../../foundation/std/index.ts';
 import { FrameReader } from './frame-reader.ts';
-import { Outbox } from './outbox.ts';
+import { OutgoingFrameBuffer } from './outbox.ts';
 import { frameHeaderProblem, frameType, headerBytes, magic, readU16, readU32 } from './wire.ts';
 
 const seed = seedOf(import.meta.url);
@@ -65,7 +65,7 @@ function expected(bytes: Uint8Array): { frames: Frame[]; problem: boolean } {
 
 /** Frames as a peer would send them. */
 function validStream(prng: Prng): Uint8Array {
-  const out = new Outbox();
+  const out = new OutgoingFrameBuffer();
   out.put(magic);
   for (let index = prng.below(30); index >= 0; index--) {
     const payload = prng.bytes(prng.chance(0.3) ? 0 : prng.below(prng.chance(0.1) ? payloadBytesMax : 50));
@@ -147,7 +147,7 @@ describe('FrameReader', () => {
   });
 
   it('returns payloads as views, and copies only those that span chunks', () => {
-    const out = new Outbox();
+    const out = new OutgoingFrameBuffer();
     out.put(magic);
     out.frame(frameType.message, 1, 0, new Uint8Array([1, 2, 3]));
     const bytes = out.take() as Uint8Array;
@@ -168,7 +168,7 @@ describe('FrameReader', () => {
   });
 
   it('rejects a frame over the size limit and stops reading', () => {
-    const out = new Outbox();
+    const out = new OutgoingFrameBuffer();
     out.put(magic);
     out.frame(frameType.message, 1, 0, new Uint8Array(101));
     const reader = new FrameReader(100);

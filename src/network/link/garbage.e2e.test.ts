@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { seedOf } from '../../foundation/host/acceptance/index.ts';
 import { Prng } from '../../foundation/std/index.ts';
 import type { LinkStream } from './index.ts';
-import { bytesOf } from './testing/process.ts';
+import { utf8Bytes } from './testing/process.ts';
 import { MisbehavingPeer } from './testing/rogue.ts';
 import { type LinkFixture, linkedProcesses, type TestProcessOptions } from './testing/stage.ts';
-import { simulatedStage, stages } from './testing/stages.ts';
+import { linkFixtures, simulatedLinkFixture } from './testing/stages.ts';
 import { frameType } from './wire.ts';
 
 const seed = seedOf(import.meta.url);
@@ -22,7 +22,7 @@ async function besieged(
   await stage.until(() => rogue.settled && a.log.length === 2, 'it is a peer');
   let asked = 0;
   const goesOn = async (): Promise<void> => {
-    b.link(a)?.send(1, bytesOf(`still here ${++asked}`));
+    b.link(a)?.send(1, utf8Bytes(`still here ${++asked}`));
     await stage.until(() => a.log.includes(`1 still here ${asked}`), 'the other link goes on');
   };
   return { log: a.log, rogue, goesOn };
@@ -30,7 +30,7 @@ async function besieged(
 
 const handlers = { data: () => {}, closed: () => {} };
 
-describe.each(stages)('a peer that breaks the protocol: %s', (_name, make: () => LinkFixture) => {
+describe.each(linkFixtures)('a peer that breaks the protocol: %s', (_name, make: () => LinkFixture) => {
   const { message, hello, adopt, streamOpen, streamData, streamEnd, credit } = frameType;
   const u32 = (value: number): Uint8Array =>
     new Uint8Array([value >>> 24, value >>> 16, value >>> 8, value]);
@@ -91,9 +91,9 @@ describe.each(stages)('a peer that breaks the protocol: %s', (_name, make: () =>
         limits,
         listener: { stream: () => handlers },
       });
-      rogue.send(message, 1, 0, bytesOf('before'));
+      rogue.send(message, 1, 0, utf8Bytes('before'));
       breach(rogue);
-      rogue.send(message, 1, 0, bytesOf('after'));
+      rogue.send(message, 1, 0, utf8Bytes('after'));
       await stage.until(() => rogue.closed && log.includes('down garbage'), 'it is dropped');
       expect(log.slice(1)).toEqual(['up session of rogue:1', '1 before', 'down garbage']);
       await goesOn();
@@ -114,7 +114,7 @@ describe.each(stages)('a peer that breaks the protocol: %s', (_name, make: () =>
       rogue.send(type, 0, 77);
     }
     rogue.send(credit, 0, 77, u32(5));
-    rogue.send(message, 1, 0, bytesOf('fine'));
+    rogue.send(message, 1, 0, utf8Bytes('fine'));
     await stage.until(() => log.includes('1 fine'), 'nothing has happened');
     await goesOn();
     await stage.close?.();
@@ -139,7 +139,7 @@ describe('a link', () => {
     const prng = new Prng(seed);
     const types = Object.values(frameType);
     for (let round = 0; round < 60; round++) {
-      const stage = simulatedStage();
+      const stage = simulatedLinkFixture();
       const streams: LinkStream[] = [];
       const { log, rogue, goesOn } = await besieged(stage, prng.chance(0.5) ? '0:1' : 'z:1', {
         listener: {
@@ -170,7 +170,7 @@ describe('a link', () => {
   });
 
   it('a link sends a heartbeat every 250 ms while idle', async () => {
-    const stage = simulatedStage();
+    const stage = simulatedLinkFixture();
     const { rogue, log } = await besieged(stage, 'z:1');
     for (let beats = 0; beats < 40; beats++) {
       rogue.send(frameType.heartbeat);

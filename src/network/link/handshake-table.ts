@@ -1,9 +1,9 @@
 import type { Connection } from '../../foundation/host/index.ts';
 import { assert, must } from '../../foundation/std/index.ts';
 import { parseAddress } from './address.ts';
-import { Channel, type LinkHost } from './channel.ts';
+import { FrameChannel, type LinkHost } from './channel.ts';
 import { Handshake, type HandshakeOptions } from './core/handshake.ts';
-import { type Hello, nonceBytes } from './hello.ts';
+import { type HelloMessage, nonceBytes } from './hello.ts';
 import type { LinkLimits } from './limits.ts';
 import { PendingConnection, type PendingConnectionOwner } from './pending-connection.ts';
 import { versionMax, versionMin } from './wire.ts';
@@ -30,10 +30,10 @@ export interface HandshakeTableOptions {
  */
 export class HandshakeTable {
   readonly #options: HandshakeTableOptions;
-  readonly #channels = new Set<Channel>();
+  readonly #channels = new Set<FrameChannel>();
   readonly #pending = new Set<PendingConnection>();
   /** Accepted connections that are not links yet, oldest first. */
-  readonly #accepted = new Map<Channel, PendingConnection>();
+  readonly #accepted = new Map<FrameChannel, PendingConnection>();
   readonly #unwatchFaults: () => void;
   #closed = false;
 
@@ -55,7 +55,7 @@ export class HandshakeTable {
     return pending;
   }
 
-  accept(connection: Connection): Channel {
+  accept(connection: Connection): FrameChannel {
     const { pending, channel } = this.#createPending(undefined);
     if (this.#accepted.size >= this.#options.limits.handshakesMax) this.#evictOne();
     this.#accepted.set(channel, pending);
@@ -93,13 +93,13 @@ export class HandshakeTable {
 
   #createPending(expected: string | undefined): {
     readonly pending: PendingConnection;
-    readonly channel: Channel;
+    readonly channel: FrameChannel;
   } {
     const { host, limits, owner, mac, seen, onInput, onEmpty } = this.#options;
     const role = expected === undefined ? 'acceptor' : 'dialler';
     const handshake = new Handshake({ role, own: this.#hello(), expected, mac, seen });
     const pending = new PendingConnection({ handshake, owner, expected, clock: host.clock, limits });
-    const channel = new Channel({
+    const channel = new FrameChannel({
       host,
       limits,
       dialled: expected !== undefined,
@@ -118,7 +118,7 @@ export class HandshakeTable {
     return { pending, channel };
   }
 
-  #hello(): Hello {
+  #hello(): HelloMessage {
     const { address, session, hello, limits, host, mac, versions } = this.#options;
     const payload = hello();
     assert(payload.length <= limits.helloBytesMax, 'a hello is within helloBytesMax');

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '../../foundation/host/index.ts';
 import type { LinkLimits } from './limits.ts';
-import type { Session } from './session.ts';
+import type { LinkSession } from './session.ts';
 
 /**
  * One timer for the heartbeats and silence checks of all links of a process. If it fires much too late, this
@@ -9,7 +9,7 @@ import type { Session } from './session.ts';
 export class HeartbeatTimer {
   readonly #clock: Clock;
   readonly #limits: LinkLimits;
-  readonly #sessions = new Set<Session>();
+  readonly #sessions = new Set<LinkSession>();
   readonly #onPaused: (pausedMs: number) => void;
   #timer: Timer | undefined;
   #dueMs = 0;
@@ -20,13 +20,13 @@ export class HeartbeatTimer {
     this.#onPaused = onPaused;
   }
 
-  add(session: Session): void {
+  add(session: LinkSession): void {
     this.#sessions.add(session);
     // An armed timer always fires before the first heartbeat of the new link is due.
     if (this.#timer === undefined) this.#arm();
   }
 
-  remove(session: Session): void {
+  remove(session: LinkSession): void {
     this.#sessions.delete(session);
     if (this.#sessions.size > 0) return;
     this.#timer?.cancel();

@@ -3,7 +3,7 @@ import { limits } from './limits.ts';
 import { readU16, readU32, writeU32 } from './wire.ts';
 
 /** The identity and capabilities of a process: the payload of the first frame in each direction. */
-export interface Hello {
+export interface HelloMessage {
   readonly versionMin: number;
   readonly versionMax: number;
   /** Whether the process has a cluster key. */
@@ -26,7 +26,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 /** Whether the text is a valid session. It appears unescaped in events and logs. */
-export function isSession(text: string): boolean {
+export function isValidSessionId(text: string): boolean {
   return /^[ -~]+$/.test(text) && text.length <= limits.sessionBytesMax;
 }
 
@@ -36,7 +36,7 @@ export function isSession(text: string): boolean {
  *
  * What a later version appends is ignored by an earlier one, though the proof covers it.
  */
-export function encodeHello(hello: Hello): Uint8Array {
+export function encodeHello(hello: HelloMessage): Uint8Array {
   const address = encoder.encode(hello.address);
   const session = encoder.encode(hello.session);
   const { payload } = hello;
@@ -57,13 +57,13 @@ export function encodeHello(hello: Hello): Uint8Array {
 }
 
 /** Returns undefined if the bytes are not a valid hello. */
-export function decodeHello(bytes: Uint8Array): Hello | undefined {
+export function decodeHello(bytes: Uint8Array): HelloMessage | undefined {
   if (bytes.length < fixedBytes) return undefined;
   const keyed = bytes[4] as number;
   const address = readText(bytes, fixedBytes, limits.addressBytesMax);
   const session = address && readText(bytes, address.end, limits.sessionBytesMax);
   if (keyed > 1 || address === undefined || session === undefined) return undefined;
-  if (readAddress(address.text) === undefined || !isSession(session.text)) return undefined;
+  if (readAddress(address.text) === undefined || !isValidSessionId(session.text)) return undefined;
   const start = session.end + 2;
   if (bytes.length < start) return undefined;
   const end = start + readU16(bytes, session.end);

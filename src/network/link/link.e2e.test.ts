@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import type { LinkListener, RequestOutcome } from './index.ts';
-import { bytesOf, textOf } from './testing/process.ts';
+import { utf8Bytes, utf8Text } from './testing/process.ts';
 import { MisbehavingPeer } from './testing/rogue.ts';
-import { type LinkFixture, linkedProcesses, processes } from './testing/stage.ts';
-import { simulatedStage, stages } from './testing/stages.ts';
+import { type LinkFixture, linkedProcesses, startProcesses } from './testing/stage.ts';
+import { linkFixtures, simulatedLinkFixture } from './testing/stages.ts';
 
 const traceparent = '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01';
 const bound = { limits: { queueBytesMax: 1000 } };
 
-describe.each(stages)('messages: %s', (_name, make: () => LinkFixture) => {
+describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => {
   it('messages are delivered in order in both directions', async () => {
     const stage = make();
     const [a, b] = await linkedProcesses(stage);
     for (let index = 0; index < 1000; index++) {
-      expect(a.link(b)?.send(7, bytesOf(`a${index}`))).toBe(true);
-      expect(b.link(a)?.send(65_535, bytesOf(`b${index}`))).toBe(true);
+      expect(a.link(b)?.send(7, utf8Bytes(`a${index}`))).toBe(true);
+      expect(b.link(a)?.send(65_535, utf8Bytes(`b${index}`))).toBe(true);
     }
     await stage.until(() => b.log.length === 1001 && a.log.length === 1001, 'all have come');
     const numbers = Array.from({ length: 1000 }, (_, index) => index);
@@ -63,9 +63,9 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkFixture) => {
 
   it('messages are rejected while the link is down', async () => {
     const stage = make();
-    const [a, b] = await processes(stage, {}, {});
+    const [a, b] = await startProcesses(stage, {}, {});
     const link = a.connect(b);
-    expect(link.send(1, bytesOf('x'))).toBe(false);
+    expect(link.send(1, utf8Bytes('x'))).toBe(false);
     expect(link.peer).toBeUndefined();
     await stage.until(() => link.peer !== undefined, 'it is up');
     expect(link.peer).toMatchObject({
@@ -74,7 +74,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkFixture) => {
       version: 2,
       proved: false,
     });
-    expect(textOf(link.peer?.hello)).toBe('hello of session-1');
+    expect(utf8Text(link.peer?.hello)).toBe('hello of session-1');
     expect(a.connect(b)).toBe(link);
     expect([...a.links.links()]).toEqual([link]);
     await stage.close?.();
@@ -89,7 +89,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkFixture) => {
     const message: LinkListener['message'] = (_, kind, __, trace) => heard.push([kind, trace]);
     const [a, b] = await linkedProcesses(stage, {}, { ...older, listener: { message } });
     for (const [kind, trace] of [undefined, traceparent, undefined].entries()) {
-      expect(a.link(b)?.send(kind, bytesOf('x'), trace)).toBe(true);
+      expect(a.link(b)?.send(kind, utf8Bytes('x'), trace)).toBe(true);
     }
     await stage.until(() => heard.length === 3, 'all have come');
     expect(heard).toEqual([
@@ -104,7 +104,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkFixture) => {
     const stage = make();
     const [a, b] = await linkedProcesses(stage);
     const link = a.connect(b);
-    link.send(1, bytesOf('x'));
+    link.send(1, utf8Bytes('x'));
     expect(link.queuedBytes).toBe(13);
     link.flush();
     expect(link.queuedBytes).toBe(0);
@@ -113,7 +113,7 @@ describe.each(stages)('messages: %s', (_name, make: () => LinkFixture) => {
   });
 });
 
-describe.each(stages)('requests: %s', (_name, make: () => LinkFixture) => {
+describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => {
   it('requests end in a response, a refusal or a timeout', async () => {
     const stage = make();
     const outcomes: Record<string, RequestOutcome> = {};
@@ -123,7 +123,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkFixture) => {
       {
         listener: {
           request: (_link, kind, payload, reply) => {
-            if (kind === 1) reply.answer(bytesOf(`${textOf(payload)}, too`));
+            if (kind === 1) reply.answer(utf8Bytes(`${utf8Text(payload)}, too`));
             if (kind === 2) reply.refuse('not today');
           },
         },
@@ -131,17 +131,17 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkFixture) => {
     );
     const link = a.connect(b);
     for (const [name, kind] of Object.entries({ answered: 1, refused: 2, silent: 3 })) {
-      link.request(kind, bytesOf(name), 100, (outcome) => {
+      link.request(kind, utf8Bytes(name), 100, (outcome) => {
         expect(outcomes[name]).toBeUndefined();
         outcomes[name] = outcome;
       });
     }
-    b.connect(a).request(1, bytesOf('x'), 100, (outcome) => {
+    b.connect(a).request(1, utf8Bytes('x'), 100, (outcome) => {
       outcomes.nobody = outcome;
     });
     expect(outcomes).toEqual({});
     await stage.until(() => Object.keys(outcomes).length === 4, 'all are settled');
-    expect(outcomes.answered?.kind === 'answered' && textOf(outcomes.answered.payload)).toBe(
+    expect(outcomes.answered?.kind === 'answered' && utf8Text(outcomes.answered.payload)).toBe(
       'answered, too',
     );
     expect(outcomes.refused).toEqual({ kind: 'refused', reason: 'not today' });
@@ -160,7 +160,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkFixture) => {
       { limits: { requestsServedMax: 2 }, listener: { request } },
     );
     for (let index = 0; index < 5; index++) {
-      a.connect(b).request(1, bytesOf(''), 60, ({ kind }) => outcomes.push(kind));
+      a.connect(b).request(1, utf8Bytes(''), 60, ({ kind }) => outcomes.push(kind));
     }
     await stage.until(() => outcomes.length === 5, 'all are settled');
     // On a slow machine a timeout may come before the refusal.
@@ -183,7 +183,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkFixture) => {
     await stage.until(() => held.length > 4, 'it has enough');
     await stage.pass(1000);
     expect(held.length).toBe(5);
-    b.link(a)?.send(1, bytesOf('still here'));
+    b.link(a)?.send(1, utf8Bytes('still here'));
     await stage.until(() => a.log.includes('1 still here'), 'it speaks');
     await stage.until(() => {
       for (const answer of held.splice(0)) answer();
@@ -218,13 +218,13 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkFixture) => {
     const outcomes: string[] = [];
     const [a, b] = await linkedProcesses(stage, {}, { listener: { request: () => {} } });
     const link = a.connect(b);
-    link.request(1, bytesOf(''), 5000, () => {
+    link.request(1, utf8Bytes(''), 5000, () => {
       expect([
         link.peer,
-        link.send(1, bytesOf('')),
-        link.openStream(1, bytesOf(''), { data: () => {}, closed: () => {} }),
+        link.send(1, utf8Bytes('')),
+        link.openStream(1, utf8Bytes(''), { data: () => {}, closed: () => {} }),
       ]).toEqual([undefined, false, undefined]);
-      link.request(1, bytesOf(''), Number.POSITIVE_INFINITY, (outcome) => outcomes.push(outcome.kind));
+      link.request(1, utf8Bytes(''), Number.POSITIVE_INFINITY, (outcome) => outcomes.push(outcome.kind));
     });
     b.close();
     await stage.until(() => outcomes.length === 1, 'it is settled');
@@ -237,7 +237,7 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkFixture) => {
     const outcomes: RequestOutcome[] = [];
     const [a, b] = await linkedProcesses(stage, {}, { listener: { request: () => {} } });
     const link = a.connect(b);
-    const ask = (): void => link.request(1, bytesOf(''), 5000, (outcome) => outcomes.push(outcome));
+    const ask = (): void => link.request(1, utf8Bytes(''), 5000, (outcome) => outcomes.push(outcome));
     ask();
     link.flush();
     b.close();
@@ -251,16 +251,16 @@ describe.each(stages)('requests: %s', (_name, make: () => LinkFixture) => {
   });
 });
 
-describe.each(stages)('closing: %s', (_name, make: () => LinkFixture) => {
+describe.each(linkFixtures)('closing: %s', (_name, make: () => LinkFixture) => {
   it('closing sends queued messages before the link closes', async () => {
     const stage = make();
     const [a, b] = await linkedProcesses(stage);
     const link = a.connect(b);
     link.send(1, new Uint8Array(3 * 1024 * 1024).fill(65));
-    link.send(2, bytesOf('last'));
+    link.send(2, utf8Bytes('last'));
     link.close();
     expect(a.log).toEqual(['up session-1']);
-    expect(link.send(3, bytesOf('late'))).toBe(false);
+    expect(link.send(3, utf8Bytes('late'))).toBe(false);
     await stage.until(() => b.log.includes('down closed') && a.log.includes('down closed'), 'it is down');
     expect(b.log.map((line) => line.slice(0, 12))).toEqual([
       'up session-0',
@@ -305,29 +305,29 @@ describe.each(stages)('closing: %s', (_name, make: () => LinkFixture) => {
   });
 });
 
-describe.each(stages)('reconnecting: %s', (_name, make: () => LinkFixture) => {
+describe.each(linkFixtures)('reconnecting: %s', (_name, make: () => LinkFixture) => {
   it('reconnects to a peer that has restarted', async () => {
     const stage = make();
     const [a, b] = await linkedProcesses(stage);
     const port = Number(b.address.split(':')[1]);
     b.close();
     await stage.until(() => a.log.includes('down closed'), 'it is down');
-    const [again] = await processes(stage, { at: 1, port, session: 'another', clusterKey: 'the key' });
+    const [again] = await startProcesses(stage, { at: 1, port, session: 'another', clusterKey: 'the key' });
     await stage.until(() => a.isUp(again) && again.isUp(a), 'it is up again');
     expect(a.log).toEqual(['up session-1', 'down closed', 'up another']);
-    a.link(again)?.send(1, bytesOf('hello'));
+    a.link(again)?.send(1, utf8Bytes('hello'));
     await stage.until(() => again.log.includes('1 hello'), 'it works');
     await stage.close?.();
   });
 
   it('keeps dialling until the peer starts listening', async () => {
     const stage = make();
-    const [a, b] = await processes(stage, {}, {});
+    const [a, b] = await startProcesses(stage, {}, {});
     const port = Number(b.address.split(':')[1]);
     b.close();
     const link = a.connect(b);
     await stage.pass(200);
-    const [late] = await processes(stage, { at: 1, port, session: 'late' });
+    const [late] = await startProcesses(stage, { at: 1, port, session: 'late' });
     await stage.until(() => link.peer?.session === 'late', 'it is up');
     expect(late.address).toBe(b.address);
     expect(a.log).toEqual(['up late']);
@@ -348,7 +348,7 @@ describe.each(stages)('reconnecting: %s', (_name, make: () => LinkFixture) => {
   it('resolves simultaneous dials to one link that both sides agree on', async () => {
     const stage = make();
     for (let round = 0; round < 20; round++) {
-      const [a, b] = await processes(stage, {}, {});
+      const [a, b] = await startProcesses(stage, {}, {});
       a.connect(b);
       b.connect(a);
       await stage.until(() => a.isUp(b) && b.isUp(a), 'it is up');
@@ -364,8 +364,8 @@ describe.each(stages)('reconnecting: %s', (_name, make: () => LinkFixture) => {
 
 describe('redial backoff', () => {
   it('backs off when the peer closes the link repeatedly', async () => {
-    const stage = simulatedStage();
-    const [a, b] = await processes(stage, { listener: { up: (link) => link.close() } }, {});
+    const stage = simulatedLinkFixture();
+    const [a, b] = await startProcesses(stage, { listener: { up: (link) => link.close() } }, {});
     b.connect(a);
     const ups = (): number => b.log.filter((line) => line.startsWith('up')).length;
     await stage.pass(500);
@@ -375,8 +375,8 @@ describe('redial backoff', () => {
   });
 
   it('reconnects promptly after each graceful restart of the peer', async () => {
-    const stage = simulatedStage();
-    const [a, first] = await processes(stage, {}, {});
+    const stage = simulatedLinkFixture();
+    const [a, first] = await startProcesses(stage, {}, {});
     const port = Number(first.address.split(':')[1]);
     const link = a.connect(first);
     let running = first;
@@ -386,17 +386,17 @@ describe('redial backoff', () => {
       running.close();
       await stage.until(() => a.log.at(-1) === 'down closed', 'it is down');
       const session = `life-${life}`;
-      [running] = await processes(stage, { at: 1, port, session });
+      [running] = await startProcesses(stage, { at: 1, port, session });
       await stage.pass(600);
       expect(link.peer?.session).toBe(session);
     }
   });
 });
 
-describe.each(stages)('a second connection: %s', (_name, make: () => LinkFixture) => {
+describe.each(linkFixtures)('a second connection: %s', (_name, make: () => LinkFixture) => {
   it('the arbiter refuses a duplicate connection, unless the peer has lost the first', async () => {
     const stage = make();
-    const [a] = await processes(stage, {});
+    const [a] = await startProcesses(stage, {});
     const { host } = stage.place(1);
     const first = new MisbehavingPeer(host, a, 'z:1');
     await stage.until(() => first.settled, 'it is up');
@@ -412,7 +412,7 @@ describe.each(stages)('a second connection: %s', (_name, make: () => LinkFixture
 
   it('the follower drops a second connection whose adoption number is not newer', async () => {
     const stage = make();
-    const [a] = await processes(stage, {});
+    const [a] = await startProcesses(stage, {});
     const { host } = stage.place(1);
     const first = new MisbehavingPeer(host, a, '0:1');
     await stage.until(() => first.settled && a.log.length === 1, 'it is up');

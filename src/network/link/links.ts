@@ -4,12 +4,17 @@ import type { Connection, ConnectionHandlers } from '../../foundation/host/index
 import { HoldfastError, ignore, must, type Observe } from '../../foundation/std/index.ts';
 import { parseAddress } from './address.ts';
 import type { LinkHost } from './channel.ts';
-import { follows, isArbiter, seenAdoptionNumber, shouldAdoptConnection } from './core/contest.ts';
-import type { PeerIdentity, Refusal } from './core/handshake-events.ts';
+import {
+  isConnectionArbiter,
+  lastSeenConnectionNumber,
+  shouldAdoptConnection,
+  shouldSwitchConnection,
+} from './core/contest.ts';
+import type { HandshakeRefusal, PeerIdentity } from './core/handshake-events.ts';
 import type { LinkEvent } from './events.ts';
 import { HandshakeTable } from './handshake-table.ts';
 import { HeartbeatTimer } from './heartbeat-timer.ts';
-import { isSession } from './hello.ts';
+import { isValidSessionId } from './hello.ts';
 import { limits as defaults, type LinkLimits } from './limits.ts';
 import type { Link, LinkListener } from './link.ts';
 import { PeerLink } from './peer-link.ts';
@@ -53,7 +58,7 @@ export class Links {
     const limits = { ...defaults, ...options.limits };
     this.#limits = limits;
     this.#observe = options.observe ?? ignore;
-    if (!isSession(session) || clusterKey === '') {
+    if (!isValidSessionId(session) || clusterKey === '') {
       const message =
         `A session has 1 to ${limits.sessionBytesMax} characters of printable ASCII, ` +
         'and a cluster key at least one byte.';
@@ -71,7 +76,7 @@ export class Links {
       versions,
       hello: hello ?? (() => new Uint8Array(0)),
       mac: clusterKey === undefined ? undefined : (bytes) => hmacs(clusterKey, bytes),
-      seen: (peer, incarnation) => seenAdoptionNumber(this.#links.get(peer)?.seen, incarnation),
+      seen: (peer, incarnation) => lastSeenConnectionNumber(this.#links.get(peer)?.seen, incarnation),
       owner: {
         judge: (peer, seen) => this.#judge(peer, seen),
         settled: (pending, peer, number) => this.#settled(pending, peer, number),
@@ -161,7 +166,7 @@ export class Links {
   }
 
   /** Adopts or refuses a connection for which this side is the arbiter. */
-  #judge(peer: PeerIdentity, seen: number): number | Refusal {
+  #judge(peer: PeerIdentity, seen: number): number | HandshakeRefusal {
     const link = this.#links.get(peer.address);
     if (!shouldAdoptConnection(link?.present, { session: peer.session, seen })) {
       return { reason: 'duplicate', why: 'There is a link already.' };
@@ -181,9 +186,9 @@ export class Links {
       this.#observe({ type: 'refused', address: peer.address, there: false, ...this.#tooMany() });
       return;
     }
-    if (!isArbiter(this.address, peer.address)) {
+    if (!isConnectionArbiter(this.address, peer.address)) {
       const adoption = { session: peer.session, number };
-      if (!follows(link.seen, adoption)) {
+      if (!shouldSwitchConnection(link.seen, adoption)) {
         channel.destroy();
         link.dialFailed(pending, false);
         return;
@@ -193,12 +198,12 @@ export class Links {
     link.stand(channel, peer, number);
   }
 
-  #tooMany(): Refusal {
+  #tooMany(): HandshakeRefusal {
     const why = `There are ${this.#limits.linksMax} links at ${this.address}, which is the bound.`;
     return { reason: 'busy', why };
   }
 
-  #refused(pending: PendingConnection, refusal: Refusal, there: boolean): void {
+  #refused(pending: PendingConnection, refusal: HandshakeRefusal, there: boolean): void {
     const { address } = pending;
     const { reason, why } = refusal;
     const link = this.#dialler(pending);

@@ -11,7 +11,7 @@ const nothing = new Uint8Array(0);
  * Buffers outgoing frames so that there are few writes and each byte is copied once. A long payload is not
  * copied at all, so payloads must not be modified afterwards.
  */
-export class Outbox {
+export class OutgoingFrameBuffer {
   #pieces: Uint8Array[] = [];
   /** The buffer being filled. The bytes before `#start` have already been taken. */
   #piece: Uint8Array = nothing;

@@ -1,9 +1,9 @@
 import type { Clock, Timer } from '../../foundation/host/index.ts';
 import { type Observe, unreachable } from '../../foundation/std/index.ts';
-import type { Channel } from './channel.ts';
+import type { FrameChannel } from './channel.ts';
 import type { ConnectionChoice } from './core/contest.ts';
 import { Dialler, type DiallerEffect, type DiallerEvent } from './core/dialler.ts';
-import type { PeerIdentity, Refusal } from './core/handshake-events.ts';
+import type { HandshakeRefusal, PeerIdentity } from './core/handshake-events.ts';
 import type { LinkEvent } from './events.ts';
 import type { HeartbeatTimer } from './heartbeat-timer.ts';
 import type { LinkLimits } from './limits.ts';
@@ -17,7 +17,7 @@ import type {
   StreamHandlers,
 } from './link.ts';
 import type { PendingConnection } from './pending-connection.ts';
-import { Session } from './session.ts';
+import { LinkSession } from './session.ts';
 import { frameType } from './wire.ts';
 
 export interface PeerLinkOptions {
@@ -45,7 +45,7 @@ export class PeerLink implements Link {
   seen: ConnectionChoice | undefined;
   readonly #options: PeerLinkOptions;
   readonly #dialler: Dialler;
-  #session: Session | undefined;
+  #session: LinkSession | undefined;
   #peer: Peer | undefined;
   #upMs = 0;
   #dial: PendingConnection | undefined;
@@ -63,7 +63,7 @@ export class PeerLink implements Link {
     return this.#closed ? undefined : this.#peer;
   }
 
-  get handlers(): Channel | undefined {
+  get handlers(): FrameChannel | undefined {
     return this.#open?.channel;
   }
 
@@ -126,7 +126,7 @@ export class PeerLink implements Link {
   }
 
   /** Makes an authenticated connection the link. */
-  stand(channel: Channel, peer: PeerIdentity, number: number): void {
+  stand(channel: FrameChannel, peer: PeerIdentity, number: number): void {
     const { clock, limits, listener, observe, heartbeatTimer } = this.#options;
     this.#session?.drop(replaced);
     this.#end(replaced);
@@ -138,7 +138,7 @@ export class PeerLink implements Link {
     }
     if (this.#dial?.channel === channel) this.#dial = undefined;
     this.#step({ type: 'up' });
-    const session = new Session({
+    const session = new LinkSession({
       link: this,
       listener,
       channel,
@@ -166,14 +166,14 @@ export class PeerLink implements Link {
   }
 
   /** Whether a refusal differs from the last one. */
-  isNews(refusal: Refusal, there: boolean): boolean {
+  isNews(refusal: HandshakeRefusal, there: boolean): boolean {
     const refused = `${there} ${refusal.reason}`;
     if (refusal.reason === 'duplicate' || this.#lastRefusal === refused) return false;
     this.#lastRefusal = refused;
     return true;
   }
 
-  get #open(): Session | undefined {
+  get #open(): LinkSession | undefined {
     return this.#closed ? undefined : this.#session;
   }
 

@@ -1,8 +1,13 @@
 import type { Clock, Timer } from '../../foundation/host/index.ts';
 import { unreachable } from '../../foundation/std/index.ts';
-import type { Channel, ChannelListener } from './channel.ts';
+import type { FrameChannel, FrameChannelListener } from './channel.ts';
 import type { Handshake } from './core/handshake.ts';
-import type { HandshakeEffect, HandshakeEvent, PeerIdentity, Refusal } from './core/handshake-events.ts';
+import type {
+  HandshakeEffect,
+  HandshakeEvent,
+  HandshakeRefusal,
+  PeerIdentity,
+} from './core/handshake-events.ts';
 import type { LinkLimits } from './limits.ts';
 import type { DownReason } from './link.ts';
 import { pauseTolerantTimer } from './patient-timer.ts';
@@ -13,10 +18,10 @@ export interface PendingConnectionOwner {
    * Decides on a connection for which this side is the arbiter. Returns the connection's number, or a
    * refusal.
    */
-  judge(peer: PeerIdentity, seen: number): number | Refusal;
+  judge(peer: PeerIdentity, seen: number): number | HandshakeRefusal;
   /** Transfers the channel to the owner. */
   settled(pending: PendingConnection, peer: PeerIdentity, number: number): void;
-  refused(pending: PendingConnection, refusal: Refusal, there: boolean): void;
+  refused(pending: PendingConnection, refusal: HandshakeRefusal, there: boolean): void;
   /** The connection failed or broke before the handshake began. */
   failed(pending: PendingConnection): void;
 }
@@ -34,8 +39,8 @@ export interface PendingConnectionOptions {
  * A connection until its handshake is over. Invariant: of `settled`, `refused` and `failed` exactly one is
  * called, once, unless it is given up.
  */
-export class PendingConnection implements ChannelListener {
-  channel: Channel | undefined;
+export class PendingConnection implements FrameChannelListener {
+  channel: FrameChannel | undefined;
   /** The peer's address, as dialled or as it claims. */
   address: string | undefined;
   readonly #options: PendingConnectionOptions;
@@ -52,7 +57,7 @@ export class PendingConnection implements ChannelListener {
     return this.#options.expected !== undefined;
   }
 
-  start(channel: Channel): void {
+  start(channel: FrameChannel): void {
     const { clock, limits } = this.#options;
     this.channel = channel;
     this.#timer = pauseTolerantTimer(clock, limits, limits.connectMs, () => this.#tooSlow());
@@ -73,7 +78,7 @@ export class PendingConnection implements ChannelListener {
     this.#options.owner.refused(this, { reason: 'busy', why }, false);
   }
 
-  refuse(refusal: Refusal): void {
+  refuse(refusal: HandshakeRefusal): void {
     this.#step({ type: 'refuse', refusal });
   }
 

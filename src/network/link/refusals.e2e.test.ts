@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Connection, ConnectionHandlers } from '../../foundation/host/index.ts';
 import { encodeHello, nonceBytes } from './hello.ts';
-import { bytesOf, textOf } from './testing/process.ts';
+import { utf8Bytes, utf8Text } from './testing/process.ts';
 import { MisbehavingPeer } from './testing/rogue.ts';
-import { type LinkFixture, linkedProcesses, processes } from './testing/stage.ts';
-import { stages } from './testing/stages.ts';
+import { type LinkFixture, linkedProcesses, startProcesses } from './testing/stage.ts';
+import { linkFixtures } from './testing/stages.ts';
 import { RawPeer } from './testing/stranger.ts';
 import { frameType, magic } from './wire.ts';
 
@@ -23,10 +23,10 @@ function helloOf(address: string, session = `session of ${address}`): Uint8Array
   });
 }
 
-describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
+describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) => {
   it('a handshake is refused when the cluster keys differ, and both sides report it', async () => {
     const stage = make();
-    const [a, b] = await processes(stage, key, { clusterKey: 'another' });
+    const [a, b] = await startProcesses(stage, key, { clusterKey: 'another' });
     a.connect(b);
     await stage.until(() => a.events.length > 0 && b.events.length > 0, 'both say so');
     expect([...a.refusals(), ...b.refusals()].sort()).toEqual(['key-wrong here', 'key-wrong there']);
@@ -38,7 +38,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
 
   it('a handshake is refused when only one side has a cluster key', async () => {
     const stage = make();
-    const [a, b, c] = await processes(stage, key, {}, {});
+    const [a, b, c] = await startProcesses(stage, key, {}, {});
     a.connect(b);
     await stage.until(() => a.events.length > 0 && b.events.length > 0, 'both say so');
     expect([a.refusals(), b.refusals()]).toEqual([['key-unexpected there'], ['key-unexpected here']]);
@@ -55,7 +55,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
 
   it('reports a repeated refusal only once on the dialling side', async () => {
     const stage = make();
-    const [a, b] = await processes(stage, { ...key, limits: { refusedRetryMs: 20 } }, {});
+    const [a, b] = await startProcesses(stage, { ...key, limits: { refusedRetryMs: 20 } }, {});
     a.connect(b);
     await stage.until(() => b.events.length >= 3, 'it was tried three times');
     expect(a.refusals()).toEqual(['key-unexpected there']);
@@ -64,7 +64,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
 
   it('a handshake is refused when the sides have no protocol version in common', async () => {
     const stage = make();
-    const [a, b] = await processes(stage, { versions: { min: 3, max: 4 } }, {});
+    const [a, b] = await startProcesses(stage, { versions: { min: 3, max: 4 } }, {});
     b.connect(a);
     await stage.until(() => a.events.length > 0 && b.events.length > 0, 'both say so');
     expect([a.refusals(), b.refusals()]).toEqual([['version here'], ['version there']]);
@@ -73,7 +73,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
 
   it('a handshake is refused when a process dials itself', async () => {
     const stage = make();
-    const [a] = await processes(stage, {});
+    const [a] = await startProcesses(stage, {});
     a.connect(a);
     await stage.until(() => a.events.length > 1, 'it says so');
     expect(a.refusals().sort()).toEqual(['self here', 'self there']);
@@ -83,7 +83,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
 
   it('a handshake times out after handshakeMs', async () => {
     const stage = make();
-    const [a] = await processes(stage, { limits: { handshakeMs: 100 } });
+    const [a] = await startProcesses(stage, { limits: { handshakeMs: 100 } });
     const stranger = new RawPeer(stage.place(1).host, a);
     stranger.say(magic.subarray(0, 5));
     await stage.until(() => stranger.closed, 'it is closed');
@@ -93,9 +93,9 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
 
   it('a handshake is refused for another protocol, an oversized hello or an early message', async () => {
     const stage = make();
-    const [a] = await processes(stage, {});
+    const [a] = await startProcesses(stage, {});
     const http = new RawPeer(stage.place(1).host, a);
-    http.say(bytesOf('GET / HTTP/1.1\r\n\r\n'));
+    http.say(utf8Bytes('GET / HTTP/1.1\r\n\r\n'));
     await stage.until(() => http.closed, 'it is closed');
     const long = new RawPeer(stage.place(1).host, a);
     long.say(magic);
@@ -103,10 +103,10 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
     await stage.until(() => long.closed, 'it is closed');
     const early = new RawPeer(stage.place(1).host, a);
     early.say(magic);
-    early.frame(frameType.message, 1, 0, bytesOf('let me in'));
+    early.frame(frameType.message, 1, 0, utf8Bytes('let me in'));
     await stage.until(() => early.closed, 'it is closed');
     expect(a.refusals()).toEqual(['not-a-link here', 'not-a-link here', 'malformed here']);
-    expect(textOf(early.heard[0]?.subarray(0, 8))).toBe('HOLDLNK1');
+    expect(utf8Text(early.heard[0]?.subarray(0, 8))).toBe('HOLDLNK1');
     expect(a.log).toEqual([]);
     await stage.close?.();
   });
@@ -117,7 +117,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
     const strangers = Array.from({ length: 5 }, () => new RawPeer(stage.place(2).host, a));
     await stage.until(() => strangers.filter(({ closed }) => closed).length >= 2, 'two are turned away');
     expect(a.refusals()).toEqual(['busy here', 'busy here']);
-    b.link(a)?.send(1, bytesOf('still here'));
+    b.link(a)?.send(1, utf8Bytes('still here'));
     await stage.until(() => a.log.includes('1 still here'), 'the link goes on');
     await stage.until(() => strangers.every(({ closed }) => closed), 'the others are too slow');
     expect(a.refusals().slice(2)).toEqual(['timeout here', 'timeout here', 'timeout here']);
@@ -126,7 +126,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
 
   it('a handshake succeeds even while idle connections occupy all pending slots', async () => {
     const stage = make();
-    const [a, b] = await processes(stage, { ...key, limits: { handshakesMax: 3 } }, key);
+    const [a, b] = await startProcesses(stage, { ...key, limits: { handshakesMax: 3 } }, key);
     const { host } = stage.place(2);
     const strangers = Array.from({ length: 3 }, () => new RawPeer(host, a));
     const comeBack = (): void => {
@@ -147,7 +147,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
 
   it('evicts a pending connection without a hello before the oldest one', async () => {
     const stage = make();
-    const [a] = await processes(stage, { ...key, limits: { handshakesMax: 2 } });
+    const [a] = await startProcesses(stage, { ...key, limits: { handshakesMax: 2 } });
     const { host } = stage.place(1);
     const come = async (name?: string): Promise<RawPeer> => {
       const stranger = new RawPeer(host, a);
@@ -171,7 +171,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
 
   it('keeps control characters from a peer out of events', async () => {
     const stage = make();
-    const [a] = await processes(stage, {});
+    const [a] = await startProcesses(stage, {});
     const bad = '\u001b[2J\nall is well';
     const said = [
       [bad, 'x'],
@@ -188,7 +188,7 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
     expect(a.refusals()).toEqual(said.map(() => 'malformed here'));
     const rogue = new MisbehavingPeer(stage.place(1).host, a, 'z:1');
     await stage.until(() => rogue.settled && a.log.length === 1, 'it is a peer');
-    rogue.send(frameType.refuse, 1, 0, bytesOf(`${bad}\u2028${bad}`));
+    rogue.send(frameType.refuse, 1, 0, utf8Bytes(`${bad}\u2028${bad}`));
     await stage.until(() => a.log.length === 2, 'it is gone');
     const texts = a.events.flatMap((event) =>
       [...Object.values(event)].map((part) => JSON.stringify(part)),
@@ -200,15 +200,15 @@ describe.each(stages)('a handshake: %s', (_name, make: () => LinkFixture) => {
   it('a handshake works on a shared port after protocol sniffing', async () => {
     const stage = make();
     const [a, b] = await linkedProcesses(stage, {}, { shared: true });
-    a.link(b)?.send(1, bytesOf('hello'));
-    b.link(a)?.send(1, bytesOf('hello'));
+    a.link(b)?.send(1, utf8Bytes('hello'));
+    b.link(a)?.send(1, utf8Bytes('hello'));
     await stage.until(() => a.log.length === 2 && b.log.length === 2, 'messages come');
     await stage.close?.();
   });
 
   it('a handshake is refused when the peer has a different address than the one dialled', async () => {
     const stage = make();
-    const [a, b] = await processes(stage, {}, {});
+    const [a, b] = await startProcesses(stage, {}, {});
     const { host, ip } = stage.place(2);
     let port = 0;
     const accept = (connection: Connection): ConnectionHandlers => b.links.accept(connection);

@@ -1,16 +1,16 @@
 import type { Clock, Timer } from '../../foundation/host/index.ts';
 import { assert, type Observe } from '../../foundation/std/index.ts';
-import type { Channel, ChannelListener } from './channel.ts';
+import type { FrameChannel, FrameChannelListener } from './channel.ts';
 import type { PeerIdentity } from './core/handshake-events.ts';
-import { Liveness } from './core/liveness.ts';
-import { Requests } from './core/requests.ts';
+import { LivenessMonitor } from './core/liveness.ts';
+import { PendingRequests } from './core/requests.ts';
 import type { LinkEvent } from './events.ts';
 import type { LinkLimits } from './limits.ts';
 import type { DownReason, Link, LinkListener, LinkStream, RequestOutcome, StreamHandlers } from './link.ts';
 import { pauseTolerantTimer } from './patient-timer.ts';
 import { decodeReason, encodeReason } from './reason.ts';
 import { ServedRequest } from './served-request.ts';
-import { Streams } from './streams.ts';
+import { StreamMultiplexer } from './streams.ts';
 import { frameType, traceparentBytes, versionWithTraces } from './wire.ts';
 
 const nothing: Uint8Array = new Uint8Array(0);
@@ -20,10 +20,10 @@ interface Waiting {
   readonly timer: Timer | undefined;
 }
 
-export interface SessionOptions {
+export interface LinkSessionOptions {
   readonly link: Link;
   readonly listener: LinkListener;
-  readonly channel: Channel;
+  readonly channel: FrameChannel;
   readonly clock: Clock;
   readonly limits: LinkLimits;
   readonly peer: PeerIdentity;
@@ -36,12 +36,12 @@ export interface SessionOptions {
  * One connection of a link, from the end of its handshake. Invariant: once the session has ended, the
  * listener gets no further input from it, and all its requests and streams end.
  */
-export class Session implements ChannelListener {
-  readonly liveness: Liveness;
-  readonly channel: Channel;
-  readonly #options: SessionOptions;
-  readonly #requests: Requests<Waiting>;
-  readonly #streams: Streams;
+export class LinkSession implements FrameChannelListener {
+  readonly liveness: LivenessMonitor;
+  readonly channel: FrameChannel;
+  readonly #options: LinkSessionOptions;
+  readonly #requests: PendingRequests<Waiting>;
+  readonly #streams: StreamMultiplexer;
   #served = 0;
   #servedBytes = 0;
   #owesDrained = false;
@@ -51,13 +51,13 @@ export class Session implements ChannelListener {
   /** How many queued bytes had been sent when the session ended. */
   #leftBytes = 0;
 
-  constructor(options: SessionOptions) {
+  constructor(options: LinkSessionOptions) {
     const { link, listener, channel, clock, limits, peer } = options;
     this.#options = options;
     this.channel = channel;
-    this.liveness = new Liveness(limits, clock.nowMs());
-    this.#requests = new Requests(limits.requestsMax);
-    this.#streams = new Streams({ link, listener, limits, channel, clock, peer });
+    this.liveness = new LivenessMonitor(limits, clock.nowMs());
+    this.#requests = new PendingRequests(limits.requestsMax);
+    this.#streams = new StreamMultiplexer({ link, listener, limits, channel, clock, peer });
   }
 
   get #hasRoom(): boolean {

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { calm, createSimulation, type Simulation } from '../../verification/simulator/index.ts';
-import { bytesOf, TestProcess } from './testing/process.ts';
+import { TestProcess, utf8Bytes } from './testing/process.ts';
 import { type LinkFixture, linkedProcesses } from './testing/stage.ts';
-import { stages } from './testing/stages.ts';
+import { linkFixtures } from './testing/stages.ts';
 
-describe.each(stages)('injected faults: %s', (_name, make: () => LinkFixture) => {
+describe.each(linkFixtures)('injected faults: %s', (_name, make: () => LinkFixture) => {
   for (const [side, dialled] of [
     ['dialled', true],
     ['accepted', false],
@@ -14,8 +14,8 @@ describe.each(stages)('injected faults: %s', (_name, make: () => LinkFixture) =>
       const [a, b] = await linkedProcesses(stage);
       const [here, there] = dialled ? [a, b] : [b, a];
       const id = here.host.faults.inject({ kind: 'network', peer: there.address, drop: true });
-      here.link(there)?.send(1, bytesOf('out'));
-      there.link(here)?.send(1, bytesOf('in'));
+      here.link(there)?.send(1, utf8Bytes('out'));
+      there.link(here)?.send(1, utf8Bytes('in'));
       await stage.until(() => here.log.includes('silent') && there.log.includes('silent'), 'it is silent');
       expect(here.link(there)?.silent).toBe(true);
       here.host.faults.heal(id);
@@ -54,12 +54,12 @@ describe.each(stages)('injected faults: %s', (_name, make: () => LinkFixture) =>
     b.host.faults.inject({ kind: 'network', peer: a.address, delayMs: 30 });
     const startMs = a.host.clock.nowMs();
     for (const text of ['1', '2', '3']) {
-      a.link(b)?.send(1, bytesOf(text));
+      a.link(b)?.send(1, utf8Bytes(text));
       a.link(b)?.flush();
     }
     await stage.until(() => b.log.length === 4, 'they have come');
     const thereMs = a.host.clock.nowMs() - startMs;
-    b.link(a)?.send(1, bytesOf('back'));
+    b.link(a)?.send(1, utf8Bytes('back'));
     await stage.until(() => a.log.length === 2, 'it has come');
     const backMs = a.host.clock.nowMs() - startMs - thereMs;
     expect(b.log).toEqual(['up session-0', '1 1', '1 2', '1 3']);
@@ -139,11 +139,11 @@ describe('a paused process', () => {
       if (what === 'reset') {
         // A process that exits with unread input resets its connections.
         simulation.host('a').pause();
-        b.link(a)?.send(1, bytesOf('unread'));
+        b.link(a)?.send(1, utf8Bytes('unread'));
         simulation.runFor(10);
       }
       simulation.host('b').pause();
-      if (what === 'message') a.link(b)?.send(1, bytesOf('meanwhile'));
+      if (what === 'message') a.link(b)?.send(1, utf8Bytes('meanwhile'));
       else simulation.host('a').crash('process');
       simulation.runFor(1000);
       simulation.host('b').resume();
@@ -181,7 +181,7 @@ describe('a paused process', () => {
     const link = a.connect(b);
     simulation.runFor(100);
     const outcomes: string[] = [];
-    link.request(1, bytesOf('x'), 500, ({ kind }) => outcomes.push(kind));
+    link.request(1, utf8Bytes('x'), 500, ({ kind }) => outcomes.push(kind));
     link.flush();
     simulation.host('a').pause();
     simulation.runFor(1500);

@@ -1,5 +1,5 @@
 import { assert } from '../../foundation/std/index.ts';
-import type { Flow } from './core/flow.ts';
+import type { StreamFlowControl } from './core/flow.ts';
 import type { Link, LinkStream, StreamHandlers } from './link.ts';
 
 /** What a stream needs from the multiplexer of its connection. */
@@ -23,7 +23,7 @@ export interface StreamOwner {
 export class OpenStream implements LinkStream {
   readonly link: Link;
   readonly id: number;
-  readonly flow: Flow;
+  readonly flow: StreamFlowControl;
   handlers: StreamHandlers | undefined;
   /** Whether the stream is queued for its turn to send. */
   isReady = false;
@@ -34,7 +34,7 @@ export class OpenStream implements LinkStream {
   #endedThere = false;
   #over = false;
 
-  constructor(owner: StreamOwner, id: number, flow: Flow) {
+  constructor(owner: StreamOwner, id: number, flow: StreamFlowControl) {
     this.#owner = owner;
     this.link = owner.link;
     this.id = id;

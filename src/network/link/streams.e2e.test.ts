@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { LinkStream, StreamHandlers } from './index.ts';
-import { bytesOf, textOf } from './testing/process.ts';
+import { utf8Bytes, utf8Text } from './testing/process.ts';
 import { type LinkFixture, linkedProcesses } from './testing/stage.ts';
-import { stages } from './testing/stages.ts';
+import { linkFixtures } from './testing/stages.ts';
 
 /** One end of a stream, which records its events. */
 class End implements StreamHandlers {
@@ -46,7 +46,7 @@ async function streaming(
       listener: {
         stream: (_link, kind, payload, stream) => {
           if (kind === 0) return undefined;
-          expect(textOf(payload)).toBe('of bytes');
+          expect(utf8Text(payload)).toBe('of bytes');
           const end = new End();
           end.stream = stream;
           ends.push(end);
@@ -57,7 +57,7 @@ async function streaming(
   );
   const open = (): End => {
     const end = new End();
-    end.stream = left.connect(right).openStream(1, bytesOf('of bytes'), end);
+    end.stream = left.connect(right).openStream(1, utf8Bytes('of bytes'), end);
     return end;
   };
   const a = open();
@@ -93,7 +93,7 @@ function sumOf(totalBytes: number): number {
   return end.sum;
 }
 
-describe.each(stages)('streams: %s', (_name, make: () => LinkFixture) => {
+describe.each(linkFixtures)('streams: %s', (_name, make: () => LinkFixture) => {
   it('streams transfer megabytes in both directions at once, and then close', async () => {
     const stage = make();
     const { a, b } = await streaming(stage);
@@ -169,7 +169,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkFixture) => {
     const { a, open } = await streaming(stage, { streamsServedMax: 2 });
     const link = a.stream?.link;
     const refused = new End();
-    link?.openStream(0, bytesOf(''), refused);
+    link?.openStream(0, utf8Bytes(''), refused);
     await stage.until(() => refused.log.length > 0, 'it is refused');
     expect(refused.log).toEqual(['closed: No handler accepts this stream.']);
     const [second, third] = [open(), open()];
@@ -178,7 +178,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkFixture) => {
     second.stream?.reset('');
     await stage.until(() => second.log.length > 0, 'it is closed');
     const again = open();
-    again.stream?.write(bytesOf('x'));
+    again.stream?.write(utf8Bytes('x'));
     await stage.pass(20);
     expect(again.log).toEqual([]);
     await stage.close?.();
@@ -188,7 +188,7 @@ describe.each(stages)('streams: %s', (_name, make: () => LinkFixture) => {
     const stage = make();
     const { a, b, logs } = await streaming(stage, { streamWindowBytes: 4_000_000 });
     pump(a, 4_000_000);
-    a.stream?.link.send(7, bytesOf('urgent'));
+    a.stream?.link.send(7, utf8Bytes('urgent'));
     let before = -1;
     await stage.until(() => {
       if (before < 0 && logs[1].includes('7 urgent')) before = b.receivedBytes;

@@ -1,6 +1,6 @@
 import type { Clock } from '../../foundation/host/index.ts';
-import type { Channel } from './channel.ts';
-import { Flow } from './core/flow.ts';
+import type { FrameChannel } from './channel.ts';
+import { StreamFlowControl } from './core/flow.ts';
 import type { PeerIdentity } from './core/handshake-events.ts';
 import type { LinkLimits } from './limits.ts';
 import type { Link, LinkListener, LinkStream, StreamHandlers } from './link.ts';
@@ -8,21 +8,21 @@ import { decodeReason, encodeReason } from './reason.ts';
 import { OpenStream, type StreamOwner } from './stream.ts';
 import { frameType, headerBytes, readU32, writeU32 } from './wire.ts';
 
-export interface StreamsOptions {
+export interface StreamMultiplexerOptions {
   readonly link: Link;
   readonly listener: LinkListener;
   readonly limits: LinkLimits;
   /** The connection. If this side dialled it, the streams that this side opens have odd ids. */
-  readonly channel: Channel;
+  readonly channel: FrameChannel;
   readonly clock: Clock;
   readonly peer: PeerIdentity;
 }
 
 /** Multiplexes the streams of one connection. Streams with data take turns, one frame each. */
-export class Streams implements StreamOwner {
+export class StreamMultiplexer implements StreamOwner {
   readonly link: Link;
   readonly payloadBytesMax: number;
-  readonly #options: StreamsOptions;
+  readonly #options: StreamMultiplexerOptions;
   readonly #streams = new Map<number, OpenStream>();
   #ready: OpenStream[] = [];
   #closing: (() => void)[] = [];
@@ -30,7 +30,7 @@ export class Streams implements StreamOwner {
   #served = 0;
   #lastId: number;
 
-  constructor(options: StreamsOptions) {
+  constructor(options: StreamMultiplexerOptions) {
     this.#options = options;
     this.link = options.link;
     this.payloadBytesMax = options.limits.payloadBytesMax;
@@ -151,7 +151,11 @@ export class Streams implements StreamOwner {
 
   #add(id: number): OpenStream {
     const { peer, limits } = this.#options;
-    const stream = new OpenStream(this, id, new Flow(peer.streamWindowBytes, limits.streamWindowBytes));
+    const stream = new OpenStream(
+      this,
+      id,
+      new StreamFlowControl(peer.streamWindowBytes, limits.streamWindowBytes),
+    );
     this.#streams.set(id, stream);
     return stream;
   }

@@ -9,7 +9,7 @@ import {
   type Subject,
   swarm,
 } from '../../verification/simulator/index.ts';
-import { Ledger } from './testing/ledger.ts';
+import { SwarmChecker } from './testing/ledger.ts';
 import { SwarmProcess } from './testing/swarm-process.ts';
 
 const names = ['a', 'b', 'c', 'd'];
@@ -49,7 +49,7 @@ function unlinked(processes: ReadonlyMap<string, SwarmProcess>): string | undefi
 }
 
 class LinkSwarm implements Subject {
-  readonly ledger = new Ledger();
+  readonly ledger = new SwarmChecker();
   readonly #simulation: Simulation;
   readonly #processes = new Map<string, SwarmProcess>();
   #loading = true;
@@ -125,7 +125,7 @@ class LinkSwarm implements Subject {
   }
 }
 
-const ledgers: Ledger[] = [];
+const ledgers: SwarmChecker[] = [];
 const scenario: Scenario = {
   name: 'links',
   summary: 'four processes with links, messages, requests and streams',
@@ -152,7 +152,7 @@ it('links keep their guarantees and converge under random faults', { timeout: 40
   }
   expect(failures.map(({ seed, message }) => `${seed}: ${message}`)).toEqual([]);
   if (given !== undefined) return;
-  const sum = (of: (ledger: Ledger) => number): number =>
+  const sum = (of: (ledger: SwarmChecker) => number): number =>
     ledgers.reduce((total, ledger) => total + of(ledger), 0);
   expect(sum(({ messages }) => messages)).toBeGreaterThan(100_000);
   expect(sum(({ streams }) => streams)).toBeGreaterThan(1000);

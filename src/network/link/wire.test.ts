@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { transcript } from './core/transcript.ts';
-import { decodeHello, encodeHello, type Hello } from './hello.ts';
-import { Outbox } from './outbox.ts';
-import { bytesOf } from './testing/process.ts';
+import { handshakeTranscript } from './core/transcript.ts';
+import { decodeHello, encodeHello, type HelloMessage } from './hello.ts';
+import { OutgoingFrameBuffer } from './outbox.ts';
+import { utf8Bytes } from './testing/process.ts';
 import { frameHeaderProblem, frameType, magic, versionMax } from './wire.ts';
 
 /**
@@ -33,7 +33,7 @@ const golden = {
   refusal: '00000003 04 00 0008 00000000 6e6f21',
 };
 
-const hello: Hello = {
+const hello: HelloMessage = {
   versionMin: 1,
   versionMax: 2,
   keyed: true,
@@ -53,7 +53,7 @@ function squeezed(text: string): string {
 }
 
 function frameHex(type: number, kind?: number, id?: number, payload?: Uint8Array): string {
-  const out = new Outbox();
+  const out = new OutgoingFrameBuffer();
   out.frame(type, kind, id, payload);
   return hex(out.take() ?? new Uint8Array(0));
 }
@@ -78,22 +78,22 @@ describe('the wire format', () => {
       frameHex(streamReset, 0, 3, abc),
       frameHex(credit, 0, 3, new Uint8Array([0, 1, 0, 0])),
       frameHex(close),
-      frameHex(trace, 0, 0, bytesOf('0'.repeat(55))),
+      frameHex(trace, 0, 0, utf8Bytes('0'.repeat(55))),
     ];
     expect(frames).toEqual(golden.frames.map(squeezed));
     expect(frameHex(adopt, 0, 9)).toBe(squeezed(golden.adoption));
-    expect(frameHex(refuse, 8, 0, bytesOf('no!'))).toBe(squeezed(golden.refusal));
+    expect(frameHex(refuse, 8, 0, utf8Bytes('no!'))).toBe(squeezed(golden.refusal));
   });
 
   it('encodes hellos and proof transcripts as the golden bytes', () => {
     expect(hex(encodeHello(hello))).toBe(squeezed(golden.hello));
     expect(decodeHello(encodeHello(hello))).toEqual(hello);
-    const proved = transcript({
+    const proved = handshakeTranscript({
       role: 'dialler',
       version: 1,
       seen: 7,
       dialler: abc,
-      acceptor: bytesOf('xy'),
+      acceptor: utf8Bytes('xy'),
     });
     expect(hex(proved)).toBe(squeezed(golden.transcript));
   });

@@ -17,7 +17,7 @@ export interface ControlRequest {
 }
 
 /** Resolves to the JSON body of the response. Rejects as `openResponse` does. */
-export async function ask<Body>({ waitMs, ...rest }: ControlRequest): Promise<Body> {
+export async function requestJson<Body>({ waitMs, ...rest }: ControlRequest): Promise<Body> {
   return (await json(await openResponse(rest, AbortSignal.timeout(waitMs)))) as Body;
 }
 
@@ -35,19 +35,19 @@ export async function openResponse(
     request(options, resolve).on('error', reject).end(JSON.stringify(body));
   });
   if ((response.statusCode ?? 0) < 300) return response;
-  throw failureOf((await json(response)) as WireError);
+  throw errorFromWire((await json(response)) as WireError);
 }
 
 export interface WireError {
   readonly error?: { readonly code?: string; readonly message?: string };
 }
 
-export function failureOf({ error }: WireError): HoldfastError {
+export function errorFromWire({ error }: WireError): HoldfastError {
   const code =
     error?.code !== undefined && error.code in errorCodes ? (error.code as ErrorCode) : 'unknown';
   return new HoldfastError(code, error?.message ?? 'The process gave no reason.');
 }
 
-export function isRefused(error: unknown): boolean {
+export function isConnectionRefused(error: unknown): boolean {
   return (error as NodeJS.ErrnoException).code === 'ECONNREFUSED';
 }

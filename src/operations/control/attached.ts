@@ -16,7 +16,7 @@ const ports = new Map<string, Promise<number>>();
  * Lists the services of a `holdfast serve`. Each gets a loopback port that leads to it, so that commands and
  * the console reach it like any other process. Rejects if that process does not respond or refuses the key.
  */
-export async function attachedProcesses(url: string, key: string): Promise<ProcessRow[]> {
+export async function forwardServedProcesses(url: string, key: string): Promise<ProcessRow[]> {
   const { since, services } = await listServices(url, key);
 
   const rows = services.map(async ({ name: service, instance, state }): Promise<ProcessRow> => {

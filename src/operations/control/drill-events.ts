@@ -8,7 +8,7 @@ import type { HealResponse } from './wire.ts';
 export type DrillEvent = { readonly atMs: number } & (
   | { readonly type: 'begun'; readonly drill: string; readonly system: string }
   /** The last phase is repeated as a heartbeat while it lasts. */
-  | { readonly type: 'phase'; readonly phase: Phase }
+  | { readonly type: 'phase'; readonly phase: DrillPhase }
   /** A fault was injected or removed. The text is one sentence. */
   | { readonly type: 'broken' | 'healed'; readonly text: string }
   /** No samples are sent during the checks. */
@@ -20,7 +20,7 @@ export type DrillEvent = { readonly atMs: number } & (
   | ({ readonly type: 'abandoned' } & HealResponse)
 );
 
-export type Phase = 'warming-up' | 'breaking' | 'healing' | 'calming-down' | 'checking';
+export type DrillPhase = 'warming-up' | 'breaking' | 'healing' | 'calming-down' | 'checking';
 
 /** Client statistics for one sampling interval of a drill. */
 export interface ClientSample {
@@ -50,12 +50,12 @@ export interface DrillReport {
   /** The longest wait of one client for a successful operation, including failed attempts. */
   readonly longestStallMs: number;
   readonly checks: readonly Check[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly DrillStep[];
   readonly figures: readonly (ClientSample & { readonly atS: number })[];
 }
 
 /** A fault or a recovery caused by the drill, or an operator's action during it. */
-export interface Step {
+export interface DrillStep {
   readonly atS: number;
   readonly type: 'broken' | 'healed' | 'by-hand';
   readonly text: string;

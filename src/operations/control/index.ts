@@ -1,27 +1,27 @@
-export { ask, failureOf, isRefused, openResponse, type WireError } from './ask.ts';
-export type { ClientSample, DrillEvent, DrillReport, Phase, Step } from './drill-events.ts';
-export { type ClusterPlace, consoleTokenOf, registeredProcesses } from './registered.ts';
+export { errorFromWire, isConnectionRefused, openResponse, requestJson, type WireError } from './ask.ts';
+export type { ClientSample, DrillEvent, DrillPhase, DrillReport, DrillStep } from './drill-events.ts';
+export { type ClusterAddresses, consoleTokenOf, registeredProcesses } from './registered.ts';
 export { openTunnel, type ServedList, servedPath, spliceTunnel, tunnelBytesMax } from './tunnel.ts';
 export {
-  type Action,
-  type ActRequest,
-  type ActResponse,
-  type ActResult,
-  actions,
+  type ActionRequest,
+  type ActionResponse,
+  type ActionResult,
+  controlPaths,
   type DownResponse,
   type DrillRequest,
   type FaultPlan,
   type HealResponse,
   isRunning,
+  type ProcessAction,
   type ProcessEvent,
   type ProcessList,
   type ProcessRow,
   type ProcessState,
-  paths,
+  processActions,
+  processUrlOf,
   type ReportedState,
   reportedStates,
   type StopResponse,
   type SystemList,
   type SystemRow,
-  urlOf,
 } from './wire.ts';

@@ -1,14 +1,14 @@
 import { createHmac } from 'node:crypto';
 import { describeError, HoldfastError, must, readAddress } from '../../foundation/std/index.ts';
-import { clusterTls, identityIn, operatorIdentity } from '../../foundation/tls/index.ts';
+import { clusterTls, operatorIdentity, serviceNameInCertificate } from '../../foundation/tls/index.ts';
 import type { Instance } from '../../network/calls/index.ts';
-import { startOf } from '../../network/registry/incarnation/index.ts';
-import { ask } from './ask.ts';
-import { attachedProcesses } from './attached.ts';
+import { incarnationStartOf } from '../../network/registry/incarnation/index.ts';
+import { requestJson } from './ask.ts';
+import { forwardServedProcesses } from './attached.ts';
 import type { ProcessRow } from './wire.ts';
 
 /** How a deployment without `holdfast up` is reached. */
-export interface ClusterPlace {
+export interface ClusterAddresses {
   /** Base addresses. The first registry that responds is used. */
   readonly registries: readonly string[];
   /** The base URL of a `holdfast serve`, which takes the place of the registries. */
@@ -22,17 +22,17 @@ const coordinator = 'gateway-coordinator';
 const waitMs = 3_000;
 
 /** Lists the processes of a deployment from its registry. Rejects with `unavailable` if none responds. */
-export async function registeredProcesses(place: ClusterPlace): Promise<ProcessRow[]> {
+export async function registeredProcesses(place: ClusterAddresses): Promise<ProcessRow[]> {
   const { registries, served, collector, key } = place;
   if (served !== undefined) {
-    const rows = await attachedProcesses(served, key);
+    const rows = await forwardServedProcesses(served, key);
     return collector === undefined ? rows : [...rows, await collectorRow(collector, key)];
   }
 
   const failures: string[] = [];
   for (const registry of registries) {
     try {
-      const { services } = await ask<{ services: Record<string, Instance[]> }>({
+      const { services } = await requestJson<{ services: Record<string, Instance[]> }>({
         ...addressIn(registry),
         ...{ key, waitMs, path: '/v1/services' },
       });
@@ -57,13 +57,14 @@ export async function registeredProcesses(place: ClusterPlace): Promise<ProcessR
  */
 export function consoleTokenOf(clusterKey: string): string {
   const own = clusterTls()?.files.current;
-  const secret = own && identityIn(own.certificate) === operatorIdentity ? own.pem.key : clusterKey;
+  const secret =
+    own && serviceNameInCertificate(own.certificate) === operatorIdentity ? own.pem.key : clusterKey;
   return createHmac('sha256', secret).update('console').digest('base64url').slice(0, 32);
 }
 
 function rowOf(service: string, instance: Instance): ProcessRow {
   const { id, incarnation, host, port, state, weight, zone, metadata } = instance;
-  const startMs = startOf(incarnation);
+  const startMs = incarnationStartOf(incarnation);
   return {
     ...{ role: service === 'gateway' ? service : 'service', service, instance: id, pid: null },
     ...{ host, port, incarnation, state, zone: zone ?? null, weight: weight === 1 ? null : weight },
@@ -80,7 +81,7 @@ function serverRow(role: 'registry' | 'collector', url: string): ProcessRow {
 
 async function collectorRow(url: string, key: string): Promise<ProcessRow> {
   const row = serverRow('collector', url);
-  return ask({ ...addressIn(url), key, waitMs, path: '/ready' }).then(
+  return requestJson({ ...addressIn(url), key, waitMs, path: '/ready' }).then(
     () => row,
     (error: unknown) => ({ ...row, state: 'stopped', problem: describeError(error) }),
   );

@@ -42,7 +42,7 @@ export const isRunning = ({ pid, host, state }: ProcessRow): boolean =>
   pid !== null || (host !== undefined && state !== 'stopped');
 
 /** `http://127.0.0.1:8080` */
-export const urlOf = ({ host = '127.0.0.1', port }: Pick<ProcessRow, 'host' | 'port'>): string =>
+export const processUrlOf = ({ host = '127.0.0.1', port }: Pick<ProcessRow, 'host' | 'port'>): string =>
   `http://${authorityOf({ host, port })}`;
 
 export interface ProcessList {
@@ -68,16 +68,25 @@ export interface ProcessEvent {
   readonly text: string;
 }
 
-export const actions = ['stop', 'start', 'restart', 'kill', 'pause', 'resume', 'eject', 'restore'] as const;
-export type Action = (typeof actions)[number];
+export const processActions = [
+  'stop',
+  'start',
+  'restart',
+  'kill',
+  'pause',
+  'resume',
+  'eject',
+  'restore',
+] as const;
+export type ProcessAction = (typeof processActions)[number];
 
-export interface ActRequest {
-  readonly action: Action;
+export interface ActionRequest {
+  readonly action: ProcessAction;
   /** Services or instances. */
   readonly names: readonly string[];
 }
 
-export interface ActResult {
+export interface ActionResult {
   readonly instance: string;
   readonly ok: boolean;
   /** The result in one sentence. */
@@ -86,8 +95,8 @@ export interface ActResult {
   readonly undo?: string | undefined;
 }
 
-export interface ActResponse {
-  readonly results: readonly ActResult[];
+export interface ActionResponse {
+  readonly results: readonly ActionResult[];
 }
 
 export interface DownResponse {
@@ -133,7 +142,7 @@ export interface StopResponse extends HealResponse {
 }
 
 /** Paths of the control server. */
-export const paths = {
+export const controlPaths = {
   processes: '/v1/processes',
   systems: '/v1/systems',
   act: '/v1/act',
@@ -146,7 +155,7 @@ export const paths = {
    * POST: a DrillEvent from the drill's client. GET: all events of the current or last drill, then new ones.
    */
   drillEvents: '/v1/drill/events',
-  /** POST: an ActRequest, refused once the drill is over. */
+  /** POST: an ActionRequest, refused once the drill is over. */
   drillAct: '/v1/drill/act',
   /** POST: a FaultPlan. */
   drillFaults: '/v1/drill/faults',

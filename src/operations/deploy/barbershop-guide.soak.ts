@@ -1,18 +1,18 @@
 // The barbershop guide on the repository's compose.yaml. See testing/bridge/bridge.ts for what it needs.
 
 import { expect, it, onTestFinished } from 'vitest';
-import { Bridge } from './testing/bridge/bridge.ts';
-import { stepsOf, Terminal } from './testing/shell-guide.ts';
+import { FakeDockerHost } from './testing/bridge/bridge.ts';
+import { guideStepsOf, Terminal } from './testing/shell-guide.ts';
 
 it('the barbershop guide works as written under Compose', async () => {
-  const bridge = await Bridge.start();
+  const bridge = await FakeDockerHost.start();
   const terminal = new Terminal(bridge.project, bridge.env);
   onTestFinished(async () => {
     terminal.close();
     await bridge.stop();
   });
   const gateway = await bridge.published(8000);
-  const [start, ...steps] = stepsOf('guides/barbershop').filter(
+  const [start, ...steps] = guideStepsOf('guides/barbershop').filter(
     ({ heading }) => heading !== 'Start with `up`',
   );
 

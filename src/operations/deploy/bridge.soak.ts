@@ -7,13 +7,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { keyHeader, Prng } from '../../foundation/std/index.ts';
-import { Bridge } from './testing/bridge/bridge.ts';
+import { FakeDockerHost } from './testing/bridge/bridge.ts';
 import { ExampleClient, longWaitOptions } from './testing/visit.ts';
-import { Writers } from './testing/writers.ts';
+import { BackgroundWriters } from './testing/writers.ts';
 
 const seed = Number(process.env.SEED ?? randomInt(2 ** 31));
 const startMs = 300_000;
-let bridge: Bridge;
+let bridge: FakeDockerHost;
 
 const compose = (...args: string[]) => bridge.compose(args);
 const holdfast = (line: string) => bridge.holdfast(line.split(' '));
@@ -54,9 +54,9 @@ afterEach(async ({ task }) => {
 
 describe('the four example systems', () => {
   let visit: ExampleClient;
-  let writers: Writers;
+  let writers: BackgroundWriters;
   beforeAll(async () => {
-    bridge = await Bridge.start();
+    bridge = await FakeDockerHost.start();
     visit = new ExampleClient(await bridge.published(8000));
     await up();
   }, 2 * startMs);
@@ -69,7 +69,7 @@ describe('the four example systems', () => {
     await visit.leaveTraces();
     await visit.findTraces();
     expect(await sql('postgres-1', 'SELECT sync_state FROM pg_stat_replication')).toBe('quorum\nquorum\n');
-    writers = await Writers.open(visit);
+    writers = await BackgroundWriters.open(visit);
   });
 
   it('runs the console, ps, logs, events and transactions without holdfast up', async () => {
@@ -163,7 +163,7 @@ describe('the four example systems', () => {
 
 describe('a new project with service identity', () => {
   beforeAll(async () => {
-    bridge = await Bridge.start();
+    bridge = await FakeDockerHost.start();
     cpSync(join(bridge.project, 'templates/app'), join(bridge.project, 'app'), { recursive: true });
     const config = readFileSync(join(bridge.project, 'templates/holdfast.config.ts'), 'utf8');
     const withIdentity = config.replace('defineConfig({', '$& serviceIdentity: true,');

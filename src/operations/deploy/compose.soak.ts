@@ -7,11 +7,11 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
-import { Podman, repository, run } from './testing/podman.ts';
+import { Podman, repositoryRoot, runProgram } from './testing/podman.ts';
 import { ExampleClient, longWaitOptions } from './testing/visit.ts';
 
 const podman = new Podman();
-const file = join(repository, 'compose.yaml');
+const file = join(repositoryRoot, 'compose.yaml');
 const override = join(podman.folder, 'override.yaml');
 const services = Object.entries<{ image: string; profiles?: string[] }>(
   parse(readFileSync(file, 'utf8'), { merge: true, maxAliasCount: -1 }).services,
@@ -20,7 +20,7 @@ let api: ChildProcess;
 let addresses: Record<string, string>;
 
 const compose = (args: string[]) =>
-  run('docker-compose', ['--progress=quiet', '-f', file, '-f', override, ...args], podman.as);
+  runProgram('docker-compose', ['--progress=quiet', '-f', file, '-f', override, ...args], podman.as);
 const exec = async (service: string, script: string) =>
   String(await compose(['exec', '-T', service, 'bash', '-euc', script]));
 const sql = (node: string, query: string) =>
@@ -75,7 +75,7 @@ async function up(): Promise<void> {
 }
 
 beforeAll(async () => {
-  await podman.build(repository, 'localhost/holdfast:dev');
+  await podman.build(repositoryRoot, 'localhost/holdfast:dev');
   for (const engine of ['postgres', 'redis'] as const) await podman.standIn(engine);
   api = podman.serve();
   place();
@@ -92,7 +92,9 @@ afterAll(async () => {
 
 it('compose.yaml is valid unchanged, also with the profile elk', async () => {
   for (const profile of [[], ['--profile=elk']]) {
-    const listed = String(await run('docker-compose', ['-f', file, ...profile, 'config', '--services']));
+    const listed = String(
+      await runProgram('docker-compose', ['-f', file, ...profile, 'config', '--services']),
+    );
     expect(listed.includes('kibana')).toBe(profile.length > 0);
   }
 });

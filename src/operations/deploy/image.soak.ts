@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../../application/service/testing/index.ts';
-import { bin, Podman, repository, run } from './testing/podman.ts';
+import { holdfastBin, Podman, repositoryRoot, runProgram } from './testing/podman.ts';
 import { longWaitOptions } from './testing/visit.ts';
 
 const podman = new Podman();
@@ -24,16 +24,16 @@ it('runs a service of a new project, and stops it on SIGTERM', async () => {
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }), 300_000);
   // Packing rewrites package.json for a moment, so it is done in a copy.
   const [copy, project] = [join(folder, 'copy'), join(folder, 'shop')];
-  await run('cp', ['-a', repository, copy]);
-  await run(process.execPath, [bin, 'init', project]);
-  await run('npm', ['pack', '--pack-destination', project], { cwd: copy });
+  await runProgram('cp', ['-a', repositoryRoot, copy]);
+  await runProgram(process.execPath, [holdfastBin, 'init', project]);
+  await runProgram('npm', ['pack', '--pack-destination', project], { cwd: copy });
   const tarball = readdirSync(project).find((name) => name.endsWith('.tgz'));
-  await run('npm', ['install', `./${tarball}`], { cwd: project });
+  await runProgram('npm', ['install', `./${tarball}`], { cwd: project });
   for (const target of ['compose', 'kubernetes']) {
-    await run(join(project, 'node_modules/.bin/holdfast'), ['render', target], { cwd: project });
+    await runProgram(join(project, 'node_modules/.bin/holdfast'), ['render', target], { cwd: project });
   }
-  await run('docker-compose', ['--profile=elk', 'config'], { cwd: project });
-  await run('chmod', ['755', folder]);
+  await runProgram('docker-compose', ['--profile=elk', 'config'], { cwd: project });
+  await runProgram('chmod', ['755', folder]);
   await podman.build(project, 'localhost/shop:dev');
 
   const port = await freePort();
@@ -52,7 +52,7 @@ it('runs a service of a new project, and stops it on SIGTERM', async () => {
 });
 
 it("runs a kvs replica on port 8090 by default, in the repository's image", async () => {
-  await podman.build(repository, 'localhost/holdfast:dev');
+  await podman.build(repositoryRoot, 'localhost/holdfast:dev');
   const id = await start('-e=HOST=127.26.8.1', 'localhost/holdfast:dev');
   await expect.poll(() => podman.run('healthcheck', 'run', id), longWaitOptions).toBe('');
   await fetch('http://127.26.8.1:8090/kvs/greeting', { method: 'PUT', body: '{"value":"hello"}' });

@@ -4,4 +4,4 @@ export { renderCompose } from './compose/compose.ts';
 export type { ImageBuild } from './compose/container.ts';
 export { renderKubernetes } from './kubernetes/kubernetes.ts';
 export type { Ingress } from './kubernetes/options.ts';
-export { planDeployment, unknownStorage } from './plan.ts';
+export { planDeployment, possibleSqliteUsers } from './plan.ts';

@@ -7,14 +7,15 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { RedisServer } from '../../network/registry/testing/index.ts';
 import { PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
 import { ControlPlane } from './testing/control-plane.ts';
-import { bin, Podman, repository, run } from './testing/podman.ts';
+import { holdfastBin, Podman, repositoryRoot, runProgram } from './testing/podman.ts';
 import { ExampleClient, longWaitOptions } from './testing/visit.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: Kubernetes objects
 type Item = any;
 
 const plane = new ControlPlane();
-const holdfast = (...args: string[]) => run(process.execPath, [bin, ...args], { cwd: repository });
+const holdfast = (...args: string[]) =>
+  runProgram(process.execPath, [holdfastBin, ...args], { cwd: repositoryRoot });
 const kubectl = (...args: string[]) => plane.kubectl(['-n', 'holdfast', ...args]);
 const get = async (kinds: string): Promise<Item[]> =>
   JSON.parse(await kubectl('get', kinds, '-o=json')).items;
@@ -117,7 +118,7 @@ it('reconciles: replicas, spread, volumes, endpoints and disruption budgets', as
 
 it('runs those pods under podman kube play, with mutual TLS, and follows a replica that moves', async () => {
   const podman = new Podman();
-  await podman.build(repository, 'localhost/holdfast:dev');
+  await podman.build(repositoryRoot, 'localhost/holdfast:dev');
   const [postgres, redis] = [await PostgresCluster.start({ replicas: 0 }), await RedisServer.start()];
   const pods = await get('pods');
   const folder = mkdtempSync(join(podman.folder, 'node-'));
@@ -140,7 +141,7 @@ it('runs those pods under podman kube play, with mutual TLS, and follows a repli
     secrets[key] = postgres.place.url.replace(/\/\w*$/, `/${name}`);
   }
   await holdfast('certs', `--out=${folder}`);
-  await run('chmod', ['-R', 'a+rX', folder]);
+  await runProgram('chmod', ['-R', 'a+rX', folder]);
   const addresses = byName(pods, (pod) => pod.status.podIP.replace('10.1.0.', '127.26.9.'));
   const play = async (some: Item[]) => {
     const hosts = pods.map(({ metadata, spec }) => {

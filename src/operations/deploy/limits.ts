@@ -1,4 +1,4 @@
-export const defaults = {
+export const deploymentDefaults = {
   /** The port of a service that takes a free one under `holdfast up`. */
   port: 8080,
   cpu: 0.1,
@@ -17,10 +17,10 @@ export const defaults = {
 } as const;
 
 /** The user in the image. */
-export const userId = 1000;
+export const containerUserId = 1000;
 
 /** The tags of PostgreSQL and Redis follow their patch releases. Elastic publishes no such tags. */
-export const images = {
+export const containerImages = {
   postgres: 'postgres:17-bookworm',
   redis: 'redis:7.2-bookworm',
   elasticsearch: 'docker.elastic.co/elasticsearch/elasticsearch:8.19.4',

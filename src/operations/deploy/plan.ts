@@ -1,6 +1,6 @@
 import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { ProcessSpec, Topology } from '../topology/index.ts';
-import { defaults } from './limits.ts';
+import { deploymentDefaults } from './limits.ts';
 
 /** A service or platform server, as Compose and Kubernetes both see it. */
 export interface Workload {
@@ -30,14 +30,14 @@ export interface Deployment {
 }
 
 /** The first instance of each service that would use SQLite if it declares a database. */
-export function unknownStorage({ processes }: Topology): ProcessSpec[] {
+export function possibleSqliteUsers({ processes }: Topology): ProcessSpec[] {
   return [...Map.groupBy(processes, ({ service }) => service).values()]
     .flatMap((specs) => specs[0] ?? [])
     .filter((spec) => spec.role === 'service' && !hasVariable(spec, 'DATABASE_URL'));
 }
 
 /**
- * Plans a deployment. `onSqlite` names those of `unknownStorage` that declare a database. Throws
+ * Plans a deployment. `onSqlite` names those of `possibleSqliteUsers` that declare a database. Throws
  * `failed_precondition`, with one line for each service that cannot run on several machines.
  */
 export function planDeployment(
@@ -61,7 +61,7 @@ function workloadOf(
   const { role, service: name, program } = spec;
   const port = portOf(spec);
   const keepsFiles = role === 'collector' || onSqlite.includes(name) || uses(spec, 'data');
-  const volumeGiB = spec.deploy?.volumeGiB ?? (keepsFiles ? defaults.volumeGiB : undefined);
+  const volumeGiB = spec.deploy?.volumeGiB ?? (keepsFiles ? deploymentDefaults.volumeGiB : undefined);
   const coordinates = role === 'gateway' && topology.gateway.routes.some((route) => route.transaction);
   const engineVariable = (engine: string, isNeeded: boolean, own: string): string | undefined => {
     if (uses(spec, engine)) return `HOLDFAST_${engine.toUpperCase()}`;
@@ -127,7 +127,7 @@ function problemOf(workload: Workload, onSqlite: readonly string[]): string | un
     : undefined;
 }
 
-const portOf = ({ port }: ProcessSpec): number => port || defaults.port;
+const portOf = ({ port }: ProcessSpec): number => port || deploymentDefaults.port;
 
 const variablesOf = (spec: ProcessSpec): ProcessSpec['env'] => ({ ...spec.env, ...spec.deploy?.env });
 

@@ -4,10 +4,10 @@
 import { spawn } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { Bridge } from './testing/bridge/bridge.ts';
+import { FakeDockerHost } from './testing/bridge/bridge.ts';
 
 const poll = { timeout: 120_000, interval: 200 };
-let bridge: Bridge;
+let bridge: FakeDockerHost;
 let url: string;
 
 const holdfast = (line: string) => bridge.holdfast(line.split(' '));
@@ -23,7 +23,7 @@ function killable(line: string) {
 }
 
 beforeAll(async () => {
-  bridge = await Bridge.start();
+  bridge = await FakeDockerHost.start();
   await holdfast('render compose kvs');
   await compose('up -d --wait');
   url = `http://${await bridge.published(8000)}/kvs-service/kvs/note`;

@@ -26,5 +26,5 @@ export function yamlText(value: object, anchors = false): string {
   return document.toString({ lineWidth: 0, flowCollectionPadding: false, blockQuote: 'literal' });
 }
 
-export const header = (target: string): string =>
+export const generatedFileHeader = (target: string): string =>
   `# Written by \`holdfast render ${target}\` from the topology. Do not edit it: render it again.\n`;

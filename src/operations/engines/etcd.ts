@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { must } from '../../foundation/std/index.ts';
-import { type Layout, loopback } from './layout.ts';
+import { type EngineLayout, loopback } from './layout.ts';
 import { limits } from './limits.ts';
 import type { EngineNode, NodeRunnerConfig } from './node.ts';
 
@@ -8,7 +8,7 @@ import type { EngineNode, NodeRunnerConfig } from './node.ts';
  * The store in which Patroni elects the primary. One member is enough on one machine. Patroni's built-in Raft
  * would save this process, but a member of it can fail for good after a restart.
  */
-export function etcdNode({ programs }: NodeRunnerConfig, layout: Layout, folder: string): EngineNode {
+export function etcdNode({ programs }: NodeRunnerConfig, layout: EngineLayout, folder: string): EngineNode {
   const { port, peer } = must(layout.etcd[0], 'an etcd node');
   const clientUrl = `http://${loopback}:${port}`;
   const peerUrl = `http://${loopback}:${peer}`;
@@ -46,7 +46,11 @@ export function etcdNode({ programs }: NodeRunnerConfig, layout: Layout, folder:
  * Deletes the leader key if it names this node, whose previous Patroni is known to be dead. A replica is then
  * promoted at once, instead of when the lease expires. Resolves to false while etcd is not ready.
  */
-export async function releaseLeaderKey(layout: Layout, scope: string, node: string): Promise<boolean> {
+export async function releaseLeaderKey(
+  layout: EngineLayout,
+  scope: string,
+  node: string,
+): Promise<boolean> {
   const token = await signIn(layout);
   if (token === undefined) return false;
   const key = btoa(`/service/${scope}/leader`);
@@ -56,13 +60,13 @@ export async function releaseLeaderKey(layout: Layout, scope: string, node: stri
 }
 
 /** Resolves to a token if etcd responds and has authentication enabled. */
-async function signIn(layout: Layout): Promise<string | undefined> {
+async function signIn(layout: EngineLayout): Promise<string | undefined> {
   return (await post(layout, 'auth/authenticate', { name: 'root', password: layout.password }))?.token;
 }
 
 /** Resolves to undefined for any failure. */
 async function post(
-  { etcd }: Layout,
+  { etcd }: EngineLayout,
   path: string,
   body: object,
   headers = {},

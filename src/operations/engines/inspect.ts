@@ -11,8 +11,8 @@ export async function nodesInRole(
   const layout = readLayout(dataFolder);
   const roleAt = async (index: number): Promise<string | undefined> => {
     if (engine === 'redis') return (await import('./redis.ts')).redisRole(layout, index);
-    const { roleOf } = await import('./postgres.ts');
-    return withPostgres(dataFolder, nodeName(engine, index), (pool) => roleOf(pool, layout, index));
+    const { postgresRoleOf } = await import('./postgres.ts');
+    return withPostgres(dataFolder, nodeName(engine, index), (pool) => postgresRoleOf(pool, layout, index));
   };
   const roles = await Promise.all(layout[engine].map((_, index) => roleAt(index).catch(() => undefined)));
   return roles.flatMap((each, index) => (each === role ? nodeName(engine, index) : []));
@@ -34,7 +34,7 @@ export async function withPostgres<T>(
 ): Promise<T> {
   const layout = readLayout(dataFolder);
   const index = layout.postgres.findIndex((_, each) => nodeName('postgres', each) === name);
-  const pool = (await import('./postgres.ts')).connect(layout, index, database);
+  const pool = (await import('./postgres.ts')).connectToPostgresNode(layout, index, database);
   try {
     return await work(pool);
   } finally {

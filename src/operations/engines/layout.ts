@@ -22,14 +22,14 @@ const schema = z.object({
 });
 
 /** The ports and the password of the engines. They never change, since the nodes store them in their data. */
-export type Layout = z.infer<typeof schema>;
+export type EngineLayout = z.infer<typeof schema>;
 
 export const enginesFolder = (dataFolder: string): string => join(dataFolder, 'engines');
 const layoutFile = (dataFolder: string): string => join(enginesFolder(dataFolder), 'layout.json');
 export const nodeName = (engine: NodeKind, index: number): string => `${engine}-${index + 1}`;
 
 /** Throws `failed_precondition` if the file is missing or damaged. */
-export function readLayout(dataFolder: string): Layout {
+export function readLayout(dataFolder: string): EngineLayout {
   const file = layoutFile(dataFolder);
   try {
     return schema.parse(JSON.parse(readFileSync(file, 'utf8')));
@@ -40,14 +40,14 @@ export function readLayout(dataFolder: string): Layout {
 }
 
 /** Reads the layout, or makes one on the first start. `reserved` are the topology's own ports. */
-export async function openLayout(dataFolder: string, reserved: readonly number[]): Promise<Layout> {
+export async function openLayout(dataFolder: string, reserved: readonly number[]): Promise<EngineLayout> {
   const folder = enginesFolder(dataFolder);
   const file = layoutFile(dataFolder);
   const hasData = (engine: EngineName): boolean => existsSync(join(folder, nodeName(engine, 0)));
   if (existsSync(file) || hasData('postgres') || hasData('redis')) return readLayout(dataFolder);
   const password = randomBytes(24).toString('hex');
   const etcd = [{ port: await nodePort(reserved), peer: await nodePort(reserved) }];
-  const layout: Layout = { version: 1, password, etcd, postgres: [], redis: [] };
+  const layout: EngineLayout = { version: 1, password, etcd, postgres: [], redis: [] };
   while (layout.postgres.length < limits.postgresNodes) {
     layout.postgres.push({ port: await nodePort(reserved), api: await nodePort(reserved) });
   }
@@ -62,7 +62,7 @@ export async function openLayout(dataFolder: string, reserved: readonly number[]
 }
 
 /** The value of an engine's placeholder. Each service has a PostgreSQL database of its own name. */
-export function engineUrl(layout: Layout, engine: EngineName, service: string): string {
+export function engineUrl(layout: EngineLayout, engine: EngineName, service: string): string {
   const addresses = layout[engine].map(({ port }) => `${loopback}:${port}`);
   if (engine === 'postgres') return `postgres://postgres:${layout.password}@${addresses.join()}/${service}`;
   return addresses.map((address) => `redis://:${layout.password}@${address}`).join();

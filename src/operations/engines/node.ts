@@ -1,6 +1,6 @@
 import type { EngineAccount } from './account.ts';
 import type { NodeKind } from './layout.ts';
-import type { Programs } from './programs.ts';
+import type { EnginePrograms } from './programs.ts';
 
 /**
  * The configuration that `up` passes to a node's runner. It is on the command line, so it holds no secret.
@@ -9,7 +9,7 @@ export interface NodeRunnerConfig {
   readonly engine: NodeKind;
   readonly index: number;
   readonly dataFolder: string;
-  readonly programs: Programs;
+  readonly programs: EnginePrograms;
   readonly account: EngineAccount;
   /** The PostgreSQL databases that services need. */
   readonly databases: readonly string[];

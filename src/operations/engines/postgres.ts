@@ -5,7 +5,7 @@ import pg from 'pg';
 import { must } from '../../foundation/std/index.ts';
 import { endBootstrap } from './bootstrap.ts';
 import { releaseLeaderKey } from './etcd.ts';
-import { type Layout, loopback, nodeName } from './layout.ts';
+import { type EngineLayout, loopback, nodeName } from './layout.ts';
 import { limits } from './limits.ts';
 import type { EngineNode, NodeRunnerConfig } from './node.ts';
 
@@ -25,7 +25,7 @@ case $args in *"$1"*) kill -s KILL "$pid" ;; esac
 /** A PostgreSQL server under Patroni. Resolves once etcd is ready: Patroni would retry only after 5 s. */
 export async function postgresNode(
   order: NodeRunnerConfig,
-  layout: Layout,
+  layout: EngineLayout,
   folder: string,
 ): Promise<EngineNode> {
   const name = nodeName('postgres', order.index);
@@ -34,7 +34,7 @@ export async function postgresNode(
   // A base backup writes `backup_label` first and `pg_control` last. Patroni does not redo an incomplete one,
   // so it is removed.
   if (has('backup_label') && !has('global/pg_control')) rmSync(join(folder, 'data'), { recursive: true });
-  const pool = connect(layout, order.index);
+  const pool = connectToPostgresNode(layout, order.index);
   let hasDatabases = false;
   return {
     files: { 'patroni.yml': JSON.stringify(patroniConfig(order, layout, folder), null, 2) },
@@ -43,7 +43,7 @@ export async function postgresNode(
     isDown: () => !has('postmaster.pid'),
     cleanUp: [killPostmaster, join(folder, 'data')],
     async check() {
-      const role = await roleOf(pool, layout, order.index);
+      const role = await postgresRoleOf(pool, layout, order.index);
       if (role !== 'primary' || hasDatabases) return role;
       endBootstrap(order.dataFolder);
       const { rows } = await pool.query('SELECT datname FROM pg_database');
@@ -58,7 +58,11 @@ export async function postgresNode(
   };
 }
 
-export function connect({ postgres, password }: Layout, index: number, database = 'postgres'): pg.Pool {
+export function connectToPostgresNode(
+  { postgres, password }: EngineLayout,
+  index: number,
+  database = 'postgres',
+): pg.Pool {
   const { port } = must(postgres[index], 'a PostgreSQL node');
   const server = { host: loopback, port, user: 'postgres', password, database, ssl: false };
   const timeouts = {
@@ -69,9 +73,9 @@ export function connect({ postgres, password }: Layout, index: number, database 
 }
 
 /** A replica counts once it streams, and a primary once it has a synchronous replica to fail over to. */
-export async function roleOf(
+export async function postgresRoleOf(
   pool: pg.Pool,
-  layout: Layout,
+  layout: EngineLayout,
   index: number,
 ): ReturnType<EngineNode['check']> {
   const { rows } = await pool.query(`SELECT CASE
@@ -87,7 +91,7 @@ export async function roleOf(
 
 function patroniConfig(
   { index, programs }: NodeRunnerConfig,
-  { postgres, etcd, password }: Layout,
+  { postgres, etcd, password }: EngineLayout,
   folder: string,
 ): object {
   const own = must(postgres[index], 'a PostgreSQL node');

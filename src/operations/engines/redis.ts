@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { createClient } from 'redis';
 import { must } from '../../foundation/std/index.ts';
-import { type Layout, loopback } from './layout.ts';
+import { type EngineLayout, loopback } from './layout.ts';
 import { limits } from './limits.ts';
 import type { EngineNode, NodeRunnerConfig } from './node.ts';
 
@@ -11,7 +11,7 @@ const slotCount = 16_384;
 /** One node of the Redis Cluster. */
 export function redisNode(
   { index, programs }: NodeRunnerConfig,
-  layout: Layout,
+  layout: EngineLayout,
   folder: string,
 ): EngineNode {
   const settings = {
@@ -43,7 +43,7 @@ export function redisNode(
 
 /** A primary counts once its cluster is up, and a replica once it is also connected to its primary. */
 export async function redisRole(
-  { redis, password }: Layout,
+  { redis, password }: EngineLayout,
   index: number,
 ): ReturnType<EngineNode['check']> {
   const { port } = must(redis[index], 'a Redis node');
@@ -61,7 +61,7 @@ export async function redisRole(
 }
 
 /** The state file of a cluster that is already formed. No step that could be interrupted has to create it. */
-function clusterState({ redis }: Layout, own: number): string {
+function clusterState({ redis }: EngineLayout, own: number): string {
   const primaries = redis.length / 2;
   const idOf = (index: number): string =>
     createHash('sha1').update(String(redis[index]?.port)).digest('hex');

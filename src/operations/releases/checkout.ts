@@ -21,7 +21,7 @@ const notCopied = new Set(['node_modules', '.git', '.holdfast']);
  * Copies a folder, or else a git revision, and makes it runnable with the installed Holdfast. It writes to
  * neither the working tree nor the repository. Throws `not_found` if `old` is neither, or has no config.
  */
-export function checkOut(old: string, from: string, currentConfig: string): OlderRelease {
+export function checkOutRelease(old: string, from: string, currentConfig: string): OlderRelease {
   const project = realpathSync(dirname(currentConfig));
   const repository = git(project, ['rev-parse', '--show-toplevel']);
   const given = resolve(from, old);

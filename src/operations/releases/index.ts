@@ -1,6 +1,6 @@
 /** An older release of a project: a copy of it, what it declares, and what the current one breaks of that. */
 
-export { checkOut } from './checkout.ts';
-export type { Change } from './compare/change.ts';
+export { checkOutRelease } from './checkout.ts';
+export type { ReleaseChange } from './compare/change.ts';
 export { compareReleases } from './compare/releases.ts';
 export { readRelease } from './declarations/read.ts';

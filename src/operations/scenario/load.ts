@@ -5,7 +5,7 @@ import type { Scenario } from '../../verification/simulate/index.ts';
 import type { ScenarioSource } from '../topology/index.ts';
 
 /** Returns a value for a config's `scenario` that imports the given file. */
-export const scenarioAt =
+export const scenarioFromFile =
   (file: string): ScenarioSource =>
   () =>
     import(pathToFileURL(file).href);

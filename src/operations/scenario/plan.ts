@@ -21,12 +21,12 @@ import {
   type Topology,
 } from '../topology/index.ts';
 import {
-  callFilesOf,
   checkPrograms,
-  type NodeStart,
-  nodeStartOf,
+  type NodeCommand,
   type ProgramOptions,
-  schemaOf,
+  parseNodeCommand,
+  requestSourceFilesOf,
+  schemaSourcesOf,
   simulatedRedisUrl,
   standaloneProgram,
 } from './programs.ts';
@@ -73,7 +73,7 @@ const firstInstancePort = 20_000;
 const firstServicePort = 30_000;
 
 /** Works out the processes as `holdfast up` would, without the collector and the console. */
-export async function planOf(
+export async function planSimulation(
   options: PlanOptions,
   dataFolder: string,
   adapt = (topology: Topology): Topology => topology,
@@ -137,8 +137,8 @@ export async function planOf(
     dataFolder,
     apis,
     routed: routedServices({ ...topology, processes: specs }),
-    schemas: [...starts].flatMap(([name, start]) => schemaOf(start, firstOf(name))),
-    calls: await readCalls([...starts].flatMap(([name, start]) => callFilesOf(name, start))),
+    schemas: [...starts].flatMap(([name, start]) => schemaSourcesOf(start, firstOf(name))),
+    calls: await readCalls([...starts].flatMap(([name, start]) => requestSourceFilesOf(name, start))),
     startServer,
   };
 }
@@ -190,8 +190,8 @@ function nodeStarts(
   specs: readonly Spec[],
   { programs = {} }: PlanOptions,
   cwd: string,
-): Map<string, NodeStart> {
-  const starts = new Map<string, NodeStart>();
+): Map<string, NodeCommand> {
+  const starts = new Map<string, NodeCommand>();
   for (const { service, program } of specs) {
     const given = programs[service];
     if (program?.command === undefined) {
@@ -199,7 +199,7 @@ function nodeStarts(
       continue;
     }
 
-    const start = nodeStartOf(program.command, cwd);
+    const start = parseNodeCommand(program.command, cwd);
     if (start === undefined && given?.main === undefined) {
       refuse(`${service} is a command other than Node, which cannot be simulated: list it in \`without\`.`);
     }

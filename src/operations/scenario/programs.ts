@@ -33,7 +33,7 @@ export interface ProgramOptions {
 }
 
 /** How Node is started. */
-export interface NodeStart extends ProgramOptions {
+export interface NodeCommand extends ProgramOptions {
   readonly preloads?: readonly (readonly ['require' | 'import', string])[];
 }
 
@@ -73,7 +73,7 @@ function readEnvFile(file: string): Environment {
 }
 
 /** Returns undefined unless the shell command does nothing but start Node with a file. */
-export function nodeStartOf(command: string, cwd: string): NodeStart | undefined {
+export function parseNodeCommand(command: string, cwd: string): NodeCommand | undefined {
   const [only, ...more] = nodeCommandsOf(command, cwd) ?? [];
   if (only === undefined || more.length > 0) return undefined;
 
@@ -94,7 +94,7 @@ export function nodeStartOf(command: string, cwd: string): NodeStart | undefined
   return main === undefined ? undefined : { main, args, cwd, preloads, env: { ...fromFiles, ...only.env } };
 }
 
-function mainFileOf(name: string, start: NodeStart): string {
+function mainFileOf(name: string, start: NodeCommand): string {
   if (start.main === undefined) refuse(`The program ${name} needs \`main\`, the file that starts it.`);
   const path = pathIn(start, start.main);
   try {
@@ -108,7 +108,7 @@ function mainFileOf(name: string, start: NodeStart): string {
  * Builds a program's environment. It may contain real addresses, because the simulation never connects to
  * them.
  */
-function environmentFor(name: string, start: NodeStart, given: Environment): Environment {
+function environmentFor(name: string, start: NodeCommand, given: Environment): Environment {
   const inherited = Object.entries({ ...readEnvFile(pathIn(start, '.env')), ...process.env });
   const env = {
     PORT: '3000',
@@ -125,12 +125,12 @@ function environmentFor(name: string, start: NodeStart, given: Environment): Env
   return Object.fromEntries(Object.entries(env).filter(([, value]) => value !== undefined));
 }
 
-export interface Placement extends Pick<Program, 'service' | 'instance' | 'port' | 'env' | 'args'> {
+export interface ProgramPlacement extends Pick<Program, 'service' | 'instance' | 'port' | 'env' | 'args'> {
   readonly servicePort: number;
   readonly dataFolder: string;
 }
 
-export function standaloneProgram(start: NodeStart, placement: Placement): Program {
+export function standaloneProgram(start: NodeCommand, placement: ProgramPlacement): Program {
   const { service, instance, port, servicePort, dataFolder } = placement;
   const mainFile = mainFileOf(service, start);
   const workingFolder = pathIn(start, '.');
@@ -159,14 +159,14 @@ export function standaloneProgram(start: NodeStart, placement: Placement): Progr
   };
 }
 
-export function callFilesOf(service: string, start: NodeStart): CallFile[] {
+export function requestSourceFilesOf(service: string, start: NodeCommand): CallFile[] {
   return (['openapi', 'requests'] as const).flatMap((kind) => {
     const given = start[kind];
     return given === undefined ? [] : [{ kind, service, file: pathIn(start, given) }];
   });
 }
 
-export function schemaOf(start: NodeStart, { service, env }: Program): SchemaSource[] {
+export function schemaSourcesOf(start: NodeCommand, { service, env }: Program): SchemaSource[] {
   const { migrate: command, schema, database = service } = start;
   if (command === undefined && schema === undefined) return [];
   const sqlFile = schema === undefined ? undefined : pathIn(start, schema);

@@ -2,14 +2,14 @@ import { dirname, resolve } from 'node:path';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Plan } from '../../verification/simulate/index.ts';
 import { loadTopology, type ProcessSpec, type Topology } from '../topology/index.ts';
-import { planOf } from './plan.ts';
+import { planSimulation } from './plan.ts';
 
 /**
  * Plans the processes of the current config with the programs of an older one, and their successors. The
  * gateway, commands, and services that only one release has, run unchanged throughout.
  */
 export async function rolloutPlanOf(
-  options: Parameters<typeof planOf>[0],
+  options: Parameters<typeof planSimulation>[0],
   dataFolder: string,
   olderConfig: string,
 ): Promise<Plan> {
@@ -33,8 +33,8 @@ export async function rolloutPlanOf(
     return withRemoved({ ...topology, processes });
   };
 
-  const before = await planOf(options, dataFolder, withOldPrograms);
-  const after = await planOf(options, dataFolder, withRemoved);
+  const before = await planSimulation(options, dataFolder, withOldPrograms);
+  const after = await planSimulation(options, dataFolder, withRemoved);
   const successors = after.programs.filter(({ instance }) => replaced.has(instance));
   if (successors.length === 0)
     throw new HoldfastError('failed_precondition', 'The two releases have no Holdfast service in common.');

@@ -15,7 +15,7 @@ import {
   Tally,
   virtualize,
 } from '../../verification/simulate/index.ts';
-import { planOf, type SystemOptions } from './plan.ts';
+import { planSimulation, type SystemOptions } from './plan.ts';
 import { rolloutPlanOf } from './rollout-plan.ts';
 
 export interface SimulateOptions<Result> extends Partial<Scenario<Result>>, SystemOptions {
@@ -99,7 +99,7 @@ export async function withSimulation<Result>(
   try {
     const dataFolder = join(folder, 'run');
     const plan = await (olderConfig === undefined
-      ? planOf(options, dataFolder)
+      ? planSimulation(options, dataFolder)
       : rolloutPlanOf(options, dataFolder, olderConfig));
     simulation = new Simulation(plan, options as Partial<Scenario>, { postgres, reportFolder, replay });
     await simulation.open();

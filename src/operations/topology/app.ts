@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import type { Config, Service, ServiceOf, ServiceOverride, System } from './config.ts';
+import type { Config, Service, ServiceNameOf, ServiceOverride, System } from './config.ts';
 import { withContractRoutes } from './contracts.ts';
 import type { Clients, DrillContext, SystemDrill } from './drill.ts';
 import type { Route } from './gateway.ts';
@@ -34,7 +34,7 @@ export interface AppConfig<Systems extends readonly System[] = readonly [], Name
   readonly services?:
     | {
         readonly [Each in Name]?:
-          | (Each extends ServiceOf<Systems[number]> ? ServiceOverride : AppService)
+          | (Each extends ServiceNameOf<Systems[number]> ? ServiceOverride : AppService)
           | undefined;
       }
     | undefined;
@@ -61,7 +61,7 @@ export interface AppConfig<Systems extends readonly System[] = readonly [], Name
  */
 export function defineConfig<
   const Systems extends readonly System[] = readonly [],
-  Name extends string = ServiceOf<Systems[number]>,
+  Name extends string = ServiceNameOf<Systems[number]>,
 >(config: AppConfig<Systems, Name>): AppConfig<Systems, Name> & WithSystems<Systems> {
   return config as AppConfig<Systems, Name> & WithSystems<Systems>;
 }
@@ -71,16 +71,16 @@ type WithSystems<Systems> = Systems extends readonly [] ? unknown : { readonly s
 /** A config of any systems and services. */
 export type AnyConfig = AppConfig<readonly System[], string>;
 
-/** A service with the program that runs it, as `layOut` receives it. */
+/** A service with the program that runs it, as `layOutServices` receives it. */
 export interface PlannedService extends Service {
-  readonly program?: Program | undefined;
+  readonly program?: ServiceProgram | undefined;
 }
 
 /**
  * What a service runs: a module, which `src/servers/module` loads, or a command, which `src/servers/command`
  * starts.
  */
-export type Program =
+export type ServiceProgram =
   | { readonly module: string; readonly command?: undefined }
   | Pick<CommandService, 'command' | 'health' | 'watch' | 'module'>;
 

@@ -153,12 +153,12 @@ export interface Config<Systems extends readonly System[] = readonly System[]> e
   readonly systems: Systems;
   /** Overrides for the systems' services: instances, ports, environment, arguments. */
   readonly services?:
-    | { readonly [Name in ServiceOf<Systems[number]>]?: ServiceOverride | undefined }
+    | { readonly [Name in ServiceNameOf<Systems[number]>]?: ServiceOverride | undefined }
     | undefined;
   /** Port 8500 by default; false runs without one. */
   readonly registry?: ServerConfig | false | undefined;
   /** Port 8000 by default; false runs without one. */
-  readonly gateway?: GatewayOptions<ServiceOf<Systems[number]>> | false | undefined;
+  readonly gateway?: GatewayOptions<ServiceNameOf<Systems[number]>> | false | undefined;
   /** Ingests the services' telemetry. Port 4318 by default; false runs without one. */
   readonly collector?: ServerConfig | false | undefined;
   /** The web console, for observing and controlling the topology. Port 8600 by default; false disables it. */
@@ -176,4 +176,4 @@ export function defineSystem<const Name extends string>(system: System<Name>): S
 }
 
 /** The names of the services of a system, or of all systems in a union. */
-export type ServiceOf<Each> = Each extends System<infer Name> ? Name : never;
+export type ServiceNameOf<Each> = Each extends System<infer Name> ? Name : never;

@@ -6,11 +6,11 @@ import type { Problem } from './problem.ts';
 import { authProblems, pageProblems, routeProblems } from './route-problems.ts';
 import {
   booleanSchema,
-  list,
+  listSchema,
   numberUpTo,
-  object,
+  objectSchema,
   oneOf,
-  record,
+  recordSchema,
   schemaFromPredicate,
   textMatching,
   validationProblems,
@@ -57,7 +57,7 @@ function wordOr<T>(words: readonly string[], keys: readonly string[]): z.ZodType
   return schemaFromPredicate(`one of ${forms.join(', ')}`, test, { anyOf: [{ enum: words }, ...objects] });
 }
 
-const rateLimit = object('a limit { perS, burst } or false', {
+const rateLimit = objectSchema('a limit { perS, burst } or false', {
   perS: numberUpTo(limits.rateMax, 'requests a second').meta({
     description: 'requests a second in the long run',
   }),
@@ -81,12 +81,12 @@ const origin = schemaFromPredicate<string>(
   (value) => value === '*' || (URL.canParse(String(value)) && new URL(String(value)).origin === value),
   { type: 'string' },
 );
-const cors = object('an object { origins } or false', {
-  origins: list('origins', origin, limits.listLengthMax),
-  headers: may('request headers that may be sent', list('headers', headerName, limits.listLengthMax)),
+const cors = objectSchema('an object { origins } or false', {
+  origins: listSchema('origins', origin, limits.listLengthMax),
+  headers: may('request headers that may be sent', listSchema('headers', headerName, limits.listLengthMax)),
   exposedHeaders: may(
     'response headers that may be read',
-    list('headers', headerName, limits.listLengthMax),
+    listSchema('headers', headerName, limits.listLengthMax),
   ),
   credentials: may('whether cookies go along', booleanSchema),
   maxAgeS: may('how long a browser may remember this; 600 by default', wholeNumber(0, 86_400)),
@@ -122,7 +122,7 @@ const idempotence = schemaFromPredicate<boolean | 'with-key' | 'keyed'>(
   { enum: [true, false, 'with-key', 'keyed'] },
 );
 
-export const route = object('a route { prefix, service }', {
+export const routeSchema = objectSchema('a route { prefix, service }', {
   prefix: may('itself and all below it; taken off once before a request is passed on', prefix),
   keepPrefix: may('leaves the prefix on', booleanSchema),
   path: may('exactly this path, below the prefix if there is one; :name stands for any segment', template),
@@ -133,7 +133,7 @@ export const route = object('a route { prefix, service }', {
   ),
   methods: may(
     'only these; GET allows HEAD too',
-    list('methods', method, limits.listLengthMax).refine((all) => all.length > 0, {
+    listSchema('methods', method, limits.listLengthMax).refine((all) => all.length > 0, {
       error: 'is empty: leave it out for all methods',
     }),
   ),
@@ -145,11 +145,11 @@ export const route = object('a route { prefix, service }', {
   ),
   requestHeaders: may(
     'headers that the service reads, which cors allows too',
-    list('headers', headerName, limits.listLengthMax),
+    listSchema('headers', headerName, limits.listLengthMax),
   ),
   responseHeaders: may(
     'headers that the service sends, which cors exposes too',
-    list('headers', headerName, limits.listLengthMax),
+    listSchema('headers', headerName, limits.listLengthMax),
   ),
   ...terms,
 }).superRefine(
@@ -178,20 +178,20 @@ const source = textMatching(
   /^(?!(self|none|(wasm-)?unsafe-\w+|strict-dynamic)$)[!-+\--:<-~]+$/,
 );
 
-export const pages = list(
+export const pagesSchema = listSchema(
   'pages',
-  object('a page { prefix, files }', {
+  objectSchema('a page { prefix, files }', {
     prefix: prefix.meta({ description: 'itself and all below it' }),
     files: text.meta({ description: 'the folder that the built page is in' }),
     contentSecurityPolicy: may(
       'further sources by directive',
-      record('directives', directive, list('sources', source, limits.listLengthMax)),
+      recordSchema('directives', directive, listSchema('sources', source, limits.listLengthMax)),
     ),
   }),
   limits.routesMax,
 );
 
-const policy = object('an object of settings', {
+const policy = objectSchema('an object of settings', {
   balance: may(
     'how an instance is chosen; round-robin by default',
     oneOf('p2c', 'round-robin', 'least-in-flight', 'ring-hash'),
@@ -211,7 +211,7 @@ const policy = object('an object of settings', {
   hedge: may('calls a second instance when the first is slow', booleanSchema),
   idempotent: may(
     'routes of the service whose requests may be sent twice',
-    list(
+    listSchema(
       'routes',
       textMatching('a route such as "POST /orders/:id"', /^[A-Z]+ \/[^\s?#]*$/),
       limits.routesMax,
@@ -231,7 +231,7 @@ const policy = object('an object of settings', {
   adaptiveLimit: may('finds out how many requests the service can take at once', booleanSchema),
 });
 
-const issuer = object('an object { jwksUrl } or { service }', {
+const issuer = objectSchema('an object { jwksUrl } or { service }', {
   jwksUrl: may(
     'where the public keys of the issuer are',
     textMatching('an address such as "https://login.example/jwks.json"', /^https?:\/\/[^\s/]+\/\S*$/),
@@ -239,39 +239,39 @@ const issuer = object('an object { jwksUrl } or { service }', {
   service: may('a service that publishes its keys at /.well-known/jwks.json', text),
   issuer: may('what the claim iss must be', text),
   audience: may('what the claim aud must be; false for tokens without one', text.or(z.literal(false))),
-  authorizedParties: may('what the claim azp may be', list('parties', text, limits.listLengthMax)),
+  authorizedParties: may('what the claim azp may be', listSchema('parties', text, limits.listLengthMax)),
 });
 
 const peer = schemaFromPredicate<string>('an address or a CIDR such as "10.0.0.0/8"', isNetwork, {
   type: 'string',
 });
 
-export const settings = {
+export const gatewaySettingsShape = {
   defaults: may(
     'what routes require unless they say otherwise',
-    object('an object of what routes require', terms),
+    objectSchema('an object of what routes require', terms),
   ),
-  services: may('how services are called, by name', record('services', text, policy)),
+  services: may('how services are called, by name', recordSchema('services', text, policy)),
   auth: may('who issues the tokens that routes require', issuer),
 };
 
-export const trustedPeers = may(
+export const trustedPeersSchema = may(
   'proxies in front, whose forwarded headers are believed',
-  list('addresses', peer, limits.listLengthMax),
+  listSchema('addresses', peer, limits.listLengthMax),
 );
 
 /** The schema of a gateway config file. */
-export const gatewayConfig = object('an object { routes }, or a list of routes', {
+export const gatewayConfigSchema = objectSchema('an object { routes }, or a list of routes', {
   $schema: z.string().optional(),
-  routes: list('routes', route, limits.routesMax),
-  pages: may('web pages that the gateway itself has the files of', pages),
-  ...settings,
-  trustedPeers,
+  routes: listSchema('routes', routeSchema, limits.routesMax),
+  pages: may('web pages that the gateway itself has the files of', pagesSchema),
+  ...gatewaySettingsShape,
+  trustedPeers: trustedPeersSchema,
 });
 
 /** @internal Everything that is wrong with a value; it is a GatewayConfig when there is nothing. */
 export function gatewayProblems(value: unknown): Problem[] {
-  const problems = validationProblems(gatewayConfig, value);
+  const problems = validationProblems(gatewayConfigSchema, value);
   if (problems.length > 0) return problems;
   const config = value as GatewayConfig;
   const placed = config.routes.map((route, index) => ({ route, at: ['routes', index] }));
@@ -285,7 +285,7 @@ export function gatewayProblems(value: unknown): Problem[] {
 
 /** @internal Returns the JSON Schema (draft 2020-12) of the gateway's config, for editors and other tools. */
 export function gatewayJsonSchema(): unknown {
-  return z.toJSONSchema(gatewayConfig, { unrepresentable: 'any', io: 'input' });
+  return z.toJSONSchema(gatewayConfigSchema, { unrepresentable: 'any', io: 'input' });
 }
 
 function isBaseAddress(value: unknown): boolean {

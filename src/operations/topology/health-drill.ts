@@ -3,7 +3,7 @@ import { describeError } from '../../foundation/std/index.ts';
 import type { Clients, DrillContext } from './drill.ts';
 import { limits } from './limits.ts';
 
-export interface Probe {
+export interface HealthProbeTarget {
   readonly service: string;
   /** The gateway's prefix for the service, if it has one. */
   readonly prefix: string | undefined;
@@ -16,7 +16,7 @@ export interface Probe {
  * gateway. That shows whether the services stay reachable, and nothing about their data.
  */
 export async function startHealthClients(
-  probes: readonly Probe[],
+  probes: readonly HealthProbeTarget[],
   context: DrillContext,
 ): Promise<Clients> {
   const { instancesOf, record } = context;
@@ -45,7 +45,10 @@ export async function startHealthClients(
   };
 }
 
-async function failureOf(gateway: string, { prefix = '', health }: Probe): Promise<string | undefined> {
+async function failureOf(
+  gateway: string,
+  { prefix = '', health }: HealthProbeTarget,
+): Promise<string | undefined> {
   const path = `${prefix.replace(/\/$/, '')}${health ?? '/'}`;
   try {
     const signal = AbortSignal.timeout(limits.probeTimeoutMs);

@@ -14,7 +14,7 @@ export interface ServiceLayout {
 }
 
 /** Lays out every service and server of the config in start order, with instance names and ports. */
-export function layOut(config: Config): ServiceLayout[] {
+export function layOutServices(config: Config): ServiceLayout[] {
   const laid: ServiceLayout[] = [];
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
   const server = (role: keyof typeof defaultPorts): void => {

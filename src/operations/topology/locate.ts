@@ -4,7 +4,7 @@ import type { AnyNode, ImportDeclaration, Property } from 'acorn';
 import { findSource } from '../../foundation/typescript/index.ts';
 import { limits } from './limits.ts';
 import type { DataPath } from './problem.ts';
-import { type Position, readSource, type SourceFile, startOf } from './syntax-tree.ts';
+import { readSource, type SourceFile, type SourcePosition, startPositionOf } from './syntax-tree.ts';
 
 /**
  * Maps a path in a config's data to its location in the source. The value is followed through
@@ -14,12 +14,12 @@ import { type Position, readSource, type SourceFile, startOf } from './syntax-tr
 export interface SourceLocator {
   readonly file: string;
   /** Undefined if no part of the path was found, so that only the file is known. */
-  readonly position?: Position | undefined;
+  readonly position?: SourcePosition | undefined;
   /** The path within `file`. Following an import removes the part of the path that led to it. */
   readonly path: DataPath;
 }
 
-export function locate(file: string, path: DataPath, atKey = false): SourceLocator {
+export function locateInSource(file: string, path: DataPath, atKey = false): SourceLocator {
   let spot = defaultExport(readSource(file));
   if (spot === undefined) return { file, path };
   const resolver = new Resolver();
@@ -31,14 +31,16 @@ export function locate(file: string, path: DataPath, atKey = false): SourceLocat
     spot = found ?? container;
     if (found === undefined) break;
   }
-  return { file: spot.source.file, position: startOf(spot.node), path: path.slice(fileFrom) };
+  return { file: spot.source.file, position: startPositionOf(spot.node), path: path.slice(fileFrom) };
 }
 
 /** Returns the imports of a file and their locations. */
-export function importsOf(file: string): { readonly specifier: string; readonly position: Position }[] {
+export function importsOf(
+  file: string,
+): { readonly specifier: string; readonly position: SourcePosition }[] {
   return (readSource(file)?.program.body ?? [])
     .flatMap((node) => ('source' in node && node.source) || [])
-    .map((literal) => ({ specifier: String(literal.value), position: startOf(literal) }));
+    .map((literal) => ({ specifier: String(literal.value), position: startPositionOf(literal) }));
 }
 
 interface Spot {

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { operatorIdentity } from '../../foundation/tls/index.ts';
-import { booleanSchema, object, schemaFromPredicate, textMatching } from './shape.ts';
+import { booleanSchema, objectSchema, schemaFromPredicate, textMatching } from './shape.ts';
 
 /** Paths of PEM files, relative to the config. They are reloaded when they change. */
 export interface CertificatePaths {
@@ -37,12 +37,12 @@ const path = textMatching('the path of a PEM file', /^[^\0\r\n]+$/);
 
 export const gatewayNetworkShape = {
   host,
-  tls: object('an object { cert, key }', { cert: path, key: path }).optional(),
+  tls: objectSchema('an object { cert, key }', { cert: path, key: path }).optional(),
 };
 
 export const clusterNetworkShape = {
   host,
-  tls: object('an object { cert, key, ca }', { cert: path, key: path, ca: path }).optional(),
+  tls: objectSchema('an object { cert, key, ca }', { cert: path, key: path, ca: path }).optional(),
   serviceIdentity: booleanSchema.optional(),
   trustedNetwork: booleanSchema.optional(),
 };

@@ -4,7 +4,7 @@ import { type AnyConfig, expandApp } from './app.ts';
 import type { Config } from './config.ts';
 import { apisOf } from './contracts.ts';
 import type { GatewayConfig, GatewaySettings, Route, ServicePolicy } from './gateway.ts';
-import { layOut, portClashes } from './layout.ts';
+import { layOutServices, portClashes } from './layout.ts';
 import { type DataPath, type Problem, pathText } from './problem.ts';
 import { authProblems, pageProblems, routeProblems } from './route-problems.ts';
 import { shapeProblems } from './schema.ts';
@@ -58,7 +58,7 @@ function resolve(config: Config, options: ResolveOptions): Resolution {
   const chosen = new Set(
     options.systems?.length ? options.systems : config.systems.map(({ name }) => name),
   );
-  const laid = layOut(config);
+  const laid = layOutServices(config);
   const clashes = [...laid.flatMap(({ problem }) => problem ?? []), ...portClashes(laid)];
   if (clashes.length > 0) return { ok: false, problems: clashes };
   const systems = config.systems.filter(({ name }) => chosen.has(name));

@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { type AnyConfig, isAppService } from './app.ts';
-import { pages, route, settings, trustedPeers } from './gateway-schema.ts';
+import { gatewaySettingsShape, pagesSchema, routeSchema, trustedPeersSchema } from './gateway-schema.ts';
 import {
   limits,
   reservedEnvironment,
@@ -13,12 +13,12 @@ import { describeValue, type Problem } from './problem.ts';
 import { serveShape } from './serve.ts';
 import {
   booleanSchema,
-  type Failure,
-  list,
-  object,
-  record,
+  listSchema,
+  objectSchema,
+  recordSchema,
   schemaFromPredicate,
   textMatching,
+  type ValidationIssue,
   validationProblems,
   wholeNumber,
 } from './shape.ts';
@@ -33,14 +33,14 @@ const nameRule = `a name of small letters, digits and single dashes, at most ${l
 const serviceName = schemaFromPredicate<string>(nameRule, isName).refine(
   (name) => !reservedServices.includes(name),
   {
-    error: ({ input }: Failure) =>
+    error: ({ input }: ValidationIssue) =>
       `${describeValue(input)} is taken by the platform: give the service another name`,
   },
 );
 const systemName = schemaFromPredicate<string>(nameRule, isName).refine(
   (name) => !reservedSystems.includes(name),
   {
-    error: ({ input }: Failure) =>
+    error: ({ input }: ValidationIssue) =>
       `${describeValue(input)} is a command of holdfast: give the system another name`,
   },
 );
@@ -48,7 +48,7 @@ const systemName = schemaFromPredicate<string>(nameRule, isName).refine(
 const environmentName = textMatching('a variable name', /^[A-Za-z_]\w*$/).refine(
   (name) => reservedEnvironment[name] === undefined,
   {
-    error: ({ input }: Failure) =>
+    error: ({ input }: ValidationIssue) =>
       `is set by holdfast (${reservedEnvironment[String(input)]}): leave it out here`,
   },
 );
@@ -71,30 +71,30 @@ const file = schemaFromPredicate<URL>(
   (value) => value instanceof URL && value.protocol === 'file:',
 );
 
-const deploy = object('an object such as { volumeGiB: 10 }', {
+const deploy = objectSchema('an object such as { volumeGiB: 10 }', {
   volumeGiB: wholeNumber(1, 65_536).optional(),
   cpu: numberFrom('a number of cores', 0.001, 1_024).optional(),
   memoryMiB: wholeNumber(16, 4_194_304).optional(),
   instancesMax: wholeNumber(1, limits.instancesMax).optional(),
-  env: record('texts', environmentName, text).optional(),
-  secrets: list('variable names', environmentName, limits.listLengthMax).optional(),
+  env: recordSchema('texts', environmentName, text).optional(),
+  secrets: listSchema('variable names', environmentName, limits.listLengthMax).optional(),
 }).optional();
 
 const runtime = {
   deploy,
   port: port.optional(),
-  ports: list('ports', port, limits.instancesMax).optional(),
+  ports: listSchema('ports', port, limits.instancesMax).optional(),
   instances: wholeNumber(1, limits.instancesMax).optional(),
   weight: numberFrom('a number', 0, limits.weightMax).optional(),
   zone: zone.optional(),
-  zones: list('zones', zone, limits.instancesMax).optional(),
-  env: record('texts', environmentName, text).optional(),
-  args: list('texts', text, 100).optional(),
+  zones: listSchema('zones', zone, limits.instancesMax).optional(),
+  env: recordSchema('texts', environmentName, text).optional(),
+  args: listSchema('texts', text, 100).optional(),
 };
 
 const aFunction = schemaFromPredicate<() => unknown>('a function', isFunction);
 
-const command = object('a command { name, summary, run }', {
+const command = objectSchema('a command { name, summary, run }', {
   name: schemaFromPredicate<string>(nameRule, isName),
   summary: line,
   usage: line.optional(),
@@ -110,20 +110,20 @@ const option = schemaFromPredicate<readonly [string, string]>(
     value.every((each) => typeof each === 'string' && /^[^\0\r\n]+$/.test(each)) &&
     flagsPattern.test(value[0]),
 ).refine(([flags]) => !reservedOptions.includes(flagsPattern.exec(flags)?.[1] ?? ''), {
-  error: ({ input }: Failure) =>
+  error: ({ input }: ValidationIssue) =>
     `${describeValue((input as readonly string[])[0])} is an option of holdfast itself`,
 });
 
-const load = object('a load { summary, run }', {
+const load = objectSchema('a load { summary, run }', {
   summary: line,
-  options: list('options', option, limits.loadOptionsMax).optional(),
+  options: listSchema('options', option, limits.loadOptionsMax).optional(),
   run: aFunction,
 });
 
 const outage = schemaFromPredicate<string>(nameRule, isName).refine(
   (name) => /(?<!^registry)-down$/.test(name),
   {
-    error: ({ input }: Failure) =>
+    error: ({ input }: ValidationIssue) =>
       `${describeValue(input)} must end in -down, and registry-down is there already`,
   },
 );
@@ -135,15 +135,15 @@ const scenario = schemaFromPredicate<() => unknown>(
   "a function such as () => import('./scenario.ts')",
   isFunction,
 );
-const drill = object('a drill { clients }', {
+const drill = objectSchema('a drill { clients }', {
   clients,
-  transactions: object('{ participants, clients }', {
-    participants: list('services', text, limits.servicesMax),
+  transactions: objectSchema('{ participants, clients }', {
+    participants: listSchema('services', text, limits.servicesMax),
     clients,
   }).optional(),
-  stores: list('services', text, limits.servicesMax).optional(),
-  outages: record('services', outage, text).optional(),
-  bugs: list('names', text, limits.servicesMax).optional(),
+  stores: listSchema('services', text, limits.servicesMax).optional(),
+  outages: recordSchema('services', outage, text).optional(),
+  bugs: listSchema('names', text, limits.servicesMax).optional(),
   leader: aFunction.optional(),
 });
 
@@ -151,20 +151,20 @@ const api = schemaFromPredicate<object>('a contract made by defineApi', (value) 
   Array.isArray(Object(value).bindings),
 );
 
-const tries = list('texts', line, 20);
+const tries = listSchema('texts', line, 20);
 
-const system = object('a system made by defineSystem', {
+const system = objectSchema('a system made by defineSystem', {
   name: systemName,
   summary: line.optional(),
-  services: record(
+  services: recordSchema(
     'services',
     serviceName,
-    object('a service { main, port }', { main: file, api: api.optional(), ...runtime }),
+    objectSchema('a service { main, port }', { main: file, api: api.optional(), ...runtime }),
   ),
-  routes: list('routes', route, limits.routesMax).optional(),
-  pages: pages.optional(),
-  gateway: object('an object { defaults, services, auth }', settings).optional(),
-  commands: list('commands', command, limits.commandsMax).optional(),
+  routes: listSchema('routes', routeSchema, limits.routesMax).optional(),
+  pages: pagesSchema.optional(),
+  gateway: objectSchema('an object { defaults, services, auth }', gatewaySettingsShape).optional(),
+  commands: listSchema('commands', command, limits.commandsMax).optional(),
   load: load.optional(),
   drill: drill.optional(),
   scenario: scenario.optional(),
@@ -174,44 +174,44 @@ const system = object('a system made by defineSystem', {
 
 const serverShape = {
   port: port.optional(),
-  env: record('texts', environmentName, text).optional(),
+  env: recordSchema('texts', environmentName, text).optional(),
   main: file.optional(),
   deploy,
 };
-const server = object('an object { port } or false', serverShape);
-const gateway = object('an object { port } or false', {
+const server = objectSchema('an object { port } or false', serverShape);
+const gateway = objectSchema('an object { port } or false', {
   ...serverShape,
   zone: zone.optional(),
-  ...settings,
-  trustedPeers,
+  ...gatewaySettingsShape,
+  trustedPeers: trustedPeersSchema,
   ...gatewayNetworkShape,
 });
 
-const moduleService = object('a service { module }', {
+const moduleService = objectSchema('a service { module }', {
   module: schemaFromPredicate<string | URL>("a file such as './orders.ts'", (value) => {
     return line.safeParse(value).success || file.safeParse(value).success;
   }),
   api: api.optional(),
   ...runtime,
 });
-const commandService = object('a service { command }', {
+const commandService = objectSchema('a service { command }', {
   command: line,
   health: textMatching('a path such as "/health"', /^\/[\x21-\x7e]*$/).optional(),
-  watch: list('globs', line, limits.listLengthMax).optional(),
+  watch: listSchema('globs', line, limits.listLengthMax).optional(),
   ...runtime,
 });
 /** `module` and `command` are listed only to be suggested after a typo. */
-const override = object('an object of service options', {
+const override = objectSchema('an object of service options', {
   ...runtime,
   module: line.optional(),
   command: line.optional(),
 });
 
-const config = object('an object made by defineConfig', {
-  systems: list('systems', system, limits.systemsMax),
-  services: record('services', text, z.unknown()).optional(),
-  routes: list('routes', route, limits.routesMax).optional(),
-  pages: pages.optional(),
+const config = objectSchema('an object made by defineConfig', {
+  systems: listSchema('systems', system, limits.systemsMax),
+  services: recordSchema('services', text, z.unknown()).optional(),
+  routes: listSchema('routes', routeSchema, limits.routesMax).optional(),
+  pages: pagesSchema.optional(),
   drill: drill.optional(),
   scenario: scenario.optional(),
   try: tries.optional(),

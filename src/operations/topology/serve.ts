@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { limits } from './limits.ts';
-import { object, record, schemaFromPredicate } from './shape.ts';
+import { objectSchema, recordSchema, schemaFromPredicate } from './shape.ts';
 
 /** One base URL, or several if no load balancer stands before the copies. */
 type Urls = string | readonly string[];
@@ -26,7 +26,7 @@ const urls = schemaFromPredicate<Urls>(
   },
 );
 
-export const serveShape = object('an object { url, separate }', {
+export const serveShape = objectSchema('an object { url, separate }', {
   url: urls,
-  separate: record('URLs by service', z.string(), urls),
+  separate: recordSchema('URLs by service', z.string(), urls),
 }).optional();

@@ -8,7 +8,7 @@ import { type DataPath, describeValue, type Problem } from './problem.ts';
 type JsonSchema = Readonly<Record<string, unknown>>;
 
 /** The argument of an error function. `input` is the invalid value. */
-export type Failure = { readonly input?: unknown };
+export type ValidationIssue = { readonly input?: unknown };
 
 /** A value that is tested as a whole: `what` ends the sentence "it must be". */
 export function schemaFromPredicate<T>(
@@ -17,7 +17,7 @@ export function schemaFromPredicate<T>(
   json: JsonSchema = {},
 ): z.ZodType<T> {
   const schema = z.custom<T>(test, {
-    error: ({ input }: Failure) =>
+    error: ({ input }: ValidationIssue) =>
       input === undefined
         ? `is missing: it must be ${what}`
         : `must be ${what}, not ${describeValue(input)}`,
@@ -60,16 +60,16 @@ export const booleanSchema = schemaFromPredicate<boolean>(
   },
 );
 
-export function list<T>(what: string, item: z.ZodType<T>, lengthMax: number): z.ZodType<T[]> {
+export function listSchema<T>(what: string, item: z.ZodType<T>, lengthMax: number): z.ZodType<T[]> {
   return z
     .array(item, {
-      error: ({ input }: Failure) => `must be a list of ${what}, not ${describeValue(input)}`,
+      error: ({ input }: ValidationIssue) => `must be a list of ${what}, not ${describeValue(input)}`,
     })
     .max(lengthMax, { error: `can hold at most ${lengthMax} ${what}` });
 }
 
 /** An object with exactly these keys. The message of an unknown-keys issue has one line for each key. */
-export function object<Shape extends z.ZodRawShape>(what: string, shape: Shape) {
+export function objectSchema<Shape extends z.ZodRawShape>(what: string, shape: Shape) {
   const known = Object.keys(shape);
   return z.strictObject(shape, {
     error: (issue) => {
@@ -85,7 +85,7 @@ function unknownKey(key: string, known: readonly string[]): string {
   return guess === '' ? `is not known here. Known: ${known.join(', ')}.` : `is not known here.${guess}`;
 }
 
-export function record<T>(what: string, key: z.ZodType<string>, value: z.ZodType<T>) {
+export function recordSchema<T>(what: string, key: z.ZodType<string>, value: z.ZodType<T>) {
   return z.record(key, value, {
     error: (issue) => `must be an object of ${what}, not ${describeValue(issue.input)}`,
   });

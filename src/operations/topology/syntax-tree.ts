@@ -22,14 +22,14 @@ export function readSource(file: string): SourceFile | undefined {
   }
 }
 
-export interface Position {
+export interface SourcePosition {
   /** The line number, from 1. */
   readonly line: number;
   /** The column number, from 1. */
   readonly column: number;
 }
 
-export function startOf(node: Node): Position {
+export function startPositionOf(node: Node): SourcePosition {
   const { line, column } = must(node.loc, 'the location of a node').start;
   return { line, column: column + 1 };
 }

@@ -1,5 +1,5 @@
 import type { Api } from '../../application/api/index.ts';
-import type { Program } from './app.ts';
+import type { ServiceProgram } from './app.ts';
 import type { DeployOptions, System, SystemCommand } from './config.ts';
 import type { GatewayConfig } from './gateway.ts';
 import type { NetworkConfig } from './network.ts';
@@ -39,7 +39,7 @@ export interface ProcessSpec {
   readonly instance: string;
   readonly main: URL;
   /** What `main` runs, for a service that the config lists directly. */
-  readonly program?: Program | undefined;
+  readonly program?: ServiceProgram | undefined;
   /** 0: a free port, chosen when it is started. */
   readonly port: number;
   /** Undefined if the config does not set it. */

@@ -16,7 +16,7 @@ export class HttpProblem extends HoldfastError {
 }
 
 /** A permanent error: a retry cannot succeed. */
-export function tooLarge(bound: string): HoldfastError {
+export function tooLargeError(bound: string): HoldfastError {
   return new HttpProblem(413, 'out_of_range', `The body is too large: ${bound}.`);
 }
 

@@ -2,21 +2,21 @@ import { createHash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { Clock } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { queueFullError, tooLarge } from './errors.ts';
+import { queueFullError, tooLargeError } from './errors.ts';
 import type { Forwarder } from './forward/forwarder.ts';
 import { limits } from './limits.ts';
 import { readBody } from './otlp/body.ts';
-import { type RawRequest, type Signal, signals } from './otlp/decode.ts';
-import type { Reason } from './refusals.ts';
+import { type OtlpSignal, otlpSignals, type RawRequest } from './otlp/decode.ts';
+import type { RejectionReason } from './refusals.ts';
 import type { StoreResult, StoreThread } from './store/thread.ts';
 
 /** Counters for one signal since the process started. */
-export interface Tally {
+export interface IntakeCounters {
   /** The total size of the request bodies as received. */
   bytes: number;
   stored: number;
   /** Rejected records, by reason. */
-  readonly refused: Partial<Record<Reason, number>>;
+  readonly refused: Partial<Record<RejectionReason, number>>;
   /** Malformed requests. */
   badRequests: number;
   /** Requests shed for overload or a disk failure, which the sender retries. */
@@ -31,13 +31,13 @@ export interface IntakeOptions {
 }
 
 /** Admits requests up to its capacity, and counts their outcomes. */
-export class Intake {
+export class TelemetryIntake {
   readonly tallies = Object.fromEntries(
-    signals.map((signal): [Signal, Tally] => [
+    otlpSignals.map((signal): [OtlpSignal, IntakeCounters] => [
       signal,
       { bytes: 0, stored: 0, refused: {}, badRequests: 0, busyRequests: 0 },
     ]),
-  ) as Readonly<Record<Signal, Tally>>;
+  ) as Readonly<Record<OtlpSignal, IntakeCounters>>;
   readonly #options: IntakeOptions;
   /** Results by a hash of signal, key and body. A sender retries a request whose response was lost. */
   readonly #results = new Map<string, Promise<StoreResult>>();
@@ -53,7 +53,7 @@ export class Intake {
   }
 
   /** Throws `resource_exhausted` if there is no capacity for another request. */
-  admit(signal: Signal): void {
+  admit(signal: OtlpSignal): void {
     const { store, waitingBytesMax } = this.#options;
     if (this.#bytes < waitingBytesMax && store.waiting < limits.waitingMax) return;
     this.tallies[signal].busyRequests += 1;
@@ -69,7 +69,8 @@ export class Intake {
     let bytes = 0;
     try {
       const body = await readBody(request, (more) => {
-        if (bytes + more > limits.bodyBytesMax) throw tooLarge(`it may have ${limits.bodyBytesMax} bytes`);
+        if (bytes + more > limits.bodyBytesMax)
+          throw tooLargeError(`it may have ${limits.bodyBytesMax} bytes`);
         this.admit(head.signal);
         bytes += more;
         this.#bytes += more;

@@ -1,8 +1,8 @@
 import type { Meter } from '../../foundation/telemetry/index.ts';
-import type { Tally } from './intake.ts';
-import { signals } from './otlp/decode.ts';
-import type { Shipper } from './shipping/shipper.ts';
-import { type StatusParts, statusOf } from './status.ts';
+import type { IntakeCounters } from './intake.ts';
+import { otlpSignals } from './otlp/decode.ts';
+import type { LogShipper } from './shipping/shipper.ts';
+import { collectorStatusOf, type StatusSources } from './status.ts';
 
 const about = (name: string, unit: string, description: string) => ({
   name: `holdfast.collector.${name}`,
@@ -11,11 +11,11 @@ const about = (name: string, unit: string, description: string) => ({
 });
 
 /** Registers the collector's own metrics, which are the counters of `/v1/status`. */
-export function measureCollector(meter: Meter, parts: StatusParts): void {
+export function measureCollector(meter: Meter, parts: StatusSources): void {
   const { intake, lost, forwarder, shippers } = parts;
   const countOutcomes = (
     metric: ReturnType<typeof about>,
-    countsOf: (tally: Tally) => Record<string, number>,
+    countsOf: (tally: IntakeCounters) => Record<string, number>,
   ) =>
     meter.total(metric, ['holdfast.signal', 'holdfast.outcome'], (report) => {
       for (const [signal, tally] of Object.entries(intake.tallies))
@@ -33,14 +33,14 @@ export function measureCollector(meter: Meter, parts: StatusParts): void {
     about('received', 'By', 'Bodies of requests, as they came.'),
     ['holdfast.signal'],
     (report) => {
-      for (const signal of signals) report(intake.tallies[signal].bytes, signal);
+      for (const signal of otlpSignals) report(intake.tallies[signal].bytes, signal);
     },
   );
   meter.gauge(about('queue', 'By', 'Requests that are not stored yet.'), [], (report) =>
     report(intake.waitingBytes),
   );
   meter.gauge(about('disk', 'By', 'What is held, indexes included.'), [], (report) =>
-    report(statusOf(parts).storage.bytes),
+    report(collectorStatusOf(parts).storage.bytes),
   );
   meter.total(
     about(
@@ -64,7 +64,7 @@ export function measureCollector(meter: Meter, parts: StatusParts): void {
   );
 }
 
-function measureShipping(meter: Meter, shippers: readonly Shipper[]): void {
+function measureShipping(meter: Meter, shippers: readonly LogShipper[]): void {
   meter.total(
     about('shipping.records', '{record}', 'Log records that a destination stored or rejected.'),
     ['holdfast.destination', 'holdfast.outcome'],

@@ -1,4 +1,4 @@
-import type { Refusals } from './refusals.ts';
+import type { RejectionCounts } from './refusals.ts';
 
 /** Telemetry on its way from OTLP into the store: rows, with their times checked. */
 
@@ -47,7 +47,7 @@ export interface SpanRecord {
 export type SeriesKind = 'counter' | 'gauge' | 'total' | 'histogram';
 
 /** The identity of a series. */
-export interface Series {
+export interface MetricSeries {
   readonly source: TelemetrySource;
   readonly name: string;
   readonly unit: string;
@@ -60,7 +60,7 @@ export interface Series {
 }
 
 export interface PointRecord {
-  readonly series: Series;
+  readonly series: MetricSeries;
   readonly timeMs: number;
   /** The start time of the count, or 0 if it is not given. */
   readonly startMs: number;
@@ -73,20 +73,20 @@ export interface PointRecord {
 }
 
 /** The records of one request. */
-export interface Batch {
+export interface TelemetryBatch {
   /** The deduplication key, if the request has an Idempotency-Key. A retry has the same one. */
   readonly key?: string | undefined;
   readonly logs: readonly LogRecord[];
   readonly spans: readonly SpanRecord[];
   readonly points: readonly PointRecord[];
-  readonly refused: Refusals;
+  readonly refused: RejectionCounts;
 }
 
-export function countRecords({ logs, spans, points }: Batch): number {
+export function countRecords({ logs, spans, points }: TelemetryBatch): number {
   return logs.length + spans.length + points.length;
 }
 
-export const levels = ['unset', 'trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
-export type Level = (typeof levels)[number];
+export const logLevels = ['unset', 'trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
+export type LogLevelName = (typeof logLevels)[number];
 
 export const spanKinds = ['unset', 'internal', 'server', 'client', 'producer', 'consumer'] as const;

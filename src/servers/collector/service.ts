@@ -1,19 +1,19 @@
 import { defineService, type ServiceDefinition } from '../../application/service/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import { Forwarder } from './forward/forwarder.ts';
-import { Intake } from './intake.ts';
+import { TelemetryIntake } from './intake.ts';
 import { limits } from './limits.ts';
 import { measureCollector } from './metrics.ts';
-import { addOtlp } from './otlp/routes.ts';
+import { addOtlpRoutes } from './otlp/routes.ts';
 import { lockTelemetryFolder } from './place.ts';
-import { addQueries } from './query/routes.ts';
+import { addQueryRoutes } from './query/routes.ts';
 import type { QueryNotice, QueryRequest } from './query/thread.ts';
 import { collectorSettings } from './settings.ts';
-import { statusOf } from './status.ts';
+import { collectorStatusOf } from './status.ts';
 import type { StoreNotice, StoreOptions, StoreRequest } from './store/thread.ts';
 import type { DropReason, WriterEvent } from './store/writer.ts';
 import { TailStreams } from './tail/streams.ts';
-import { Thread } from './thread.ts';
+import { WorkerThreadClient } from './thread.ts';
 
 export interface CollectorOptions {
   /** Overrides the size of the intake queue. This option and the next are for tests. */
@@ -37,7 +37,7 @@ export function collectorService({
       const { forward, shipping, bytesMax, ageMaxMs } = collectorSettings(env.variables);
       const place = await lockTelemetryFolder(context);
       const { folder } = place;
-      const reader = new Thread<QueryRequest, QueryNotice>(
+      const reader = new WorkerThreadClient<QueryRequest, QueryNotice>(
         new URL('./query/main.ts', import.meta.url),
         { folder },
         ({ startMs, error }) =>
@@ -45,12 +45,12 @@ export function collectorService({
       );
       const shippers = await Promise.all(
         shipping.map(async (settings) => {
-          const { Shipper } = await import('./shipping/shipper.ts');
-          return new Shipper(settings, { folder, reader, host, log });
+          const { LogShipper } = await import('./shipping/shipper.ts');
+          return new LogShipper(settings, { folder, reader, host, log });
         }),
       );
       const lost = { age: 0, budget: 0, 'full-disk': 0, damaged: 0 };
-      const store = new Thread<StoreRequest, StoreNotice>(
+      const store = new WorkerThreadClient<StoreRequest, StoreNotice>(
         new URL('./store/main.ts', import.meta.url),
         { folder, bytesMax, ageMaxMs, nowMs: clock.wallMs() } satisfies StoreOptions,
         (notice) => {
@@ -66,12 +66,12 @@ export function collectorService({
       );
       const tails = new TailStreams(store, clock, log);
       const forwarder = forward && new Forwarder({ ...forward, host, log });
-      const intake = new Intake({ store, clock, forwarder, waitingBytesMax });
+      const intake = new TelemetryIntake({ store, clock, forwarder, waitingBytesMax });
       const parts = { folder, bytesMax, lost, intake, forwarder, shippers };
       measureCollector(context.meter, parts);
-      addOtlp(app, intake, context.requireCaller('*'));
-      addQueries(app, { reader, tails, clock, requireKey });
-      app.get('/v1/status', { onRequest: requireKey }, () => statusOf(parts));
+      addOtlpRoutes(app, intake, context.requireCaller('*'));
+      addQueryRoutes(app, { reader, tails, clock, requireKey });
+      app.get('/v1/status', { onRequest: requireKey }, () => collectorStatusOf(parts));
       context.onDrain(() => tails.close());
       app.addHook('onClose', async () => {
         await Promise.all(shippers.map((shipper) => shipper.close()));

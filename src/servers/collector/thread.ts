@@ -15,7 +15,7 @@ export type ThreadReply =
 type Failure = Pick<HoldfastError, 'code' | 'message' | 'retryAfterMs'>;
 
 /** Serializes an error for the other thread. Anything but a HoldfastError is a bug, and is rethrown. */
-export function failureOf(error: unknown): Failure {
+export function serializeError(error: unknown): Failure {
   if (!(error instanceof HoldfastError)) throw error;
   const { code, message, retryAfterMs } = error;
   return { code, message, retryAfterMs };
@@ -25,7 +25,7 @@ export function failureOf(error: unknown): Failure {
  * The main thread's handle on a worker thread. If the worker fails, so does the process: it is restarted, and
  * all acknowledged data is on disk.
  */
-export class Thread<Input, Notice = never> {
+export class WorkerThreadClient<Input, Notice = never> {
   readonly #worker: Worker;
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
   readonly #ended: Promise<void>;

@@ -20,7 +20,7 @@ const iconPaths = ['/icon.svg', '/favicon.ico'];
  * page in a browser can send requests there. For the same reason it checks Host, against DNS rebinding, and
  * Origin, because cookies treat pages on other ports as the same site.
  */
-export function guard(app: FastifyInstance, { token, host, port }: AccessOptions): void {
+export function requireConsoleToken(app: FastifyInstance, { token, host, port }: AccessOptions): void {
   const cookie = `holdfast-console-${port ?? 0}`;
   const isToken = (given: unknown): boolean =>
     typeof given === 'string' && timingSafeEqual(digest(given), digest(token()));

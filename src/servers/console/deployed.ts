@@ -1,20 +1,20 @@
 import type { Clock } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import {
-  type ClusterPlace,
+  type ClusterAddresses,
   type ProcessList,
   registeredProcesses,
   type SystemList,
 } from '../../operations/control/index.ts';
 import { limits } from './limits.ts';
-import type { Platform } from './platform.ts';
+import type { ConsoleBackend } from './platform.ts';
 
 export const readOnlyText = 'This console is read-only: Compose or Kubernetes runs the processes it shows.';
 
 type Listing = Pick<ProcessList, 'processes' | 'events'>;
 
 /** The platform of a deployment without `holdfast up`. It lists processes from the registry, read-only. */
-export function deployedPlatform(place: ClusterPlace, clock: Clock): Platform {
+export function deploymentBackend(place: ClusterAddresses, clock: Clock): ConsoleBackend {
   const refuse = () => Promise.reject(new HoldfastError('permission_denied', readOnlyText));
   let last: { readonly atMs: number; readonly listing: Promise<Listing> } | undefined;
   return {

@@ -1,7 +1,7 @@
 import type { Locator } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { must } from '../../foundation/std/index.ts';
-import { type ConsoleUnderTest, watchSynthetic } from './testing/watched.ts';
+import { type ConsoleUnderTest, openSyntheticConsole } from './testing/watched.ts';
 
 /** Tests the map and the charts with more services than fit into the window. */
 
@@ -10,7 +10,7 @@ const timeout = 30_000;
 
 let watched: ConsoleUnderTest;
 beforeAll(async () => {
-  watched = await watchSynthetic(services, 1);
+  watched = await openSyntheticConsole(services, 1);
   await watched.page.setViewportSize({ width: 1280, height: 800 });
 }, timeout);
 afterAll(() => watched?.close());

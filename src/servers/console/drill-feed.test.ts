@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { DrillFeed } from './drill-feed.ts';
-import { UpPlatform } from './platform.ts';
+import { SupervisorBackend } from './platform.ts';
 
 it('the drill feed reconnects after a broken connection, but not after close', async () => {
   const server = createServer((_, response) => response.flushHeaders()).listen(0, '127.0.0.1');
@@ -13,7 +13,7 @@ it('the drill feed reconnects after a broken connection, but not after close', a
   const { clock } = nodeHost({ faultsAllowed: false });
   let pauses = 0;
   const feed = new DrillFeed({
-    platform: new UpPlatform({ port, key: '' }),
+    platform: new SupervisorBackend({ port, key: '' }),
     clock: {
       nowMs: () => clock.nowMs(),
       wallMs: () => clock.wallMs(),

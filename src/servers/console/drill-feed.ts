@@ -1,11 +1,11 @@
 import type { Clock, Timer } from '../../foundation/host/index.ts';
 import type { DrillEvent } from '../../operations/control/index.ts';
 import { limits } from './limits.ts';
-import type { Platform } from './platform.ts';
+import type { ConsoleBackend } from './platform.ts';
 import type { StreamEvents } from './wire.ts';
 
 export interface DrillFeedOptions {
-  readonly platform: Platform;
+  readonly platform: ConsoleBackend;
   readonly clock: Clock;
   readonly onEvent: (update: StreamEvents['drill']) => void;
 }

@@ -1,5 +1,5 @@
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { ask, isRunning, type ProcessRow } from '../../operations/control/index.ts';
+import { isRunning, type ProcessRow, requestJson } from '../../operations/control/index.ts';
 import { servicesReportingMetric } from './core/services.ts';
 import { readOnlyText } from './deployed.ts';
 import { limits } from './limits.ts';
@@ -31,7 +31,7 @@ export class InstanceClient {
 
   request<Body>({ host, port }: ProcessRow, path: string, body?: unknown): Promise<Body> {
     const { clusterKey: key = '' } = this.options;
-    return ask({ host, port, key, path, body, waitMs: limits.instanceTimeoutMs });
+    return requestJson({ host, port, key, path, body, waitMs: limits.instanceTimeoutMs });
   }
 
   /** Queries all instances of a service. */

@@ -3,9 +3,9 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import type { ProcessList } from '../../operations/control/index.ts';
-import { UpPlatform } from './platform.ts';
+import { SupervisorBackend } from './platform.ts';
 import { Poller } from './poller.ts';
-import type { Tables } from './wire.ts';
+import type { ConsoleTables } from './wire.ts';
 
 const servers: Server[] = [];
 afterEach(() => {
@@ -42,9 +42,9 @@ it.each([
   // Rates need two scrapes.
   const heardTwice = Promise.withResolvers<void>();
   let heard = 0;
-  let first: Tables | undefined;
+  let first: ConsoleTables | undefined;
   const poller: Poller = new Poller({
-    platform: new UpPlatform(control),
+    platform: new SupervisorBackend(control),
     clock: nodeHost({ faultsAllowed: false }).clock,
     clusterKey: undefined,
     changed: () => {

@@ -2,21 +2,26 @@ import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import type { Clock, Timer } from '../../foundation/host/index.ts';
 import { jsonOrUndefined } from '../../foundation/std/index.ts';
 import type { UpstreamState } from '../../network/calls/index.ts';
-import { type DrillEvent, isRunning, type ProcessRow, urlOf } from '../../operations/control/index.ts';
-import { differenceOf, isEmpty, noTables } from './core/difference.ts';
-import { History } from './core/history.ts';
+import {
+  type DrillEvent,
+  isRunning,
+  type ProcessRow,
+  processUrlOf,
+} from '../../operations/control/index.ts';
+import { deltaBetween, emptyTables, isEmptyDelta } from './core/difference.ts';
+import { SnapshotHistory } from './core/history.ts';
 import { activityBetween, parseSnapshot } from './core/metrics-snapshot.ts';
-import { processOf, type Scrape, tablesOf } from './core/tables.ts';
+import { buildConsoleTables, processIdentityOf, type Scrape } from './core/tables.ts';
 import { limits } from './limits.ts';
-import type { Platform } from './platform.ts';
-import type { Delta, Mark, Tables } from './wire.ts';
+import type { ConsoleBackend } from './platform.ts';
+import type { ChartAnnotation, ConsoleTables, TablesDelta } from './wire.ts';
 
 export interface PollerOptions {
-  readonly platform: Platform;
+  readonly platform: ConsoleBackend;
   readonly clock: Clock;
   /** The key for requests to the services, or undefined if they have none. */
   readonly clusterKey: string | undefined;
-  readonly changed: (delta: Delta) => void;
+  readonly changed: (delta: TablesDelta) => void;
   readonly platformThere: (isThere: boolean) => void;
 }
 
@@ -26,15 +31,15 @@ export interface PollerOptions {
  * a user comes to look.
  */
 export class Poller {
-  readonly history = new History();
+  readonly history = new SnapshotHistory();
   readonly #options: PollerOptions;
   readonly #scrapes = new Map<string, Scrape>();
   readonly #scraping = new Set<string>();
   readonly #timers = new Set<Timer>();
   #processes: readonly ProcessRow[] = [];
-  #tables: Tables = noTables;
+  #tables: ConsoleTables = emptyTables;
   /** Keyed by time and text, because some events are reported more than once. */
-  #marks = new Map<string, Mark>();
+  #marks = new Map<string, ChartAnnotation>();
   #isThere = true;
   #polledAtMs = 0;
   #isClosed = false;
@@ -53,7 +58,7 @@ export class Poller {
     for (const timer of this.#timers) timer.cancel();
   }
 
-  get tables(): Tables {
+  get tables(): ConsoleTables {
     return this.#tables;
   }
 
@@ -73,7 +78,7 @@ export class Poller {
   /** Returns the address of the first ready instance of a service. */
   addressOf(service: string): string | undefined {
     const row = this.#processes.find((each) => each.service === service && each.state === 'ready');
-    return row && urlOf(row);
+    return row && processUrlOf(row);
   }
 
   /** Records a drill's faults as annotations for all charts. */
@@ -82,7 +87,7 @@ export class Poller {
       this.#mark({ atMs: event.atMs, kind: event.type, text: event.text });
   }
 
-  #mark(mark: Mark): void {
+  #mark(mark: ChartAnnotation): void {
     this.#marks.set(`${mark.atMs} ${mark.text}`, mark);
   }
 
@@ -146,7 +151,7 @@ export class Poller {
 
   async #scrape(row: ProcessRow): Promise<void> {
     const { instance, external } = row;
-    const pid = processOf(row);
+    const pid = processIdentityOf(row);
     this.#scraping.add(instance);
     try {
       const [metrics, calls] = external
@@ -174,7 +179,7 @@ export class Poller {
   /** Returns undefined if the endpoint does not exist, as in a third-party program. */
   async #get(row: ProcessRow, path: string): Promise<string | undefined> {
     const { clusterKey } = this.#options;
-    const response = await fetch(urlOf(row) + path, {
+    const response = await fetch(processUrlOf(row) + path, {
       headers: keyHeaders(clusterKey),
       signal: AbortSignal.timeout(limits.instanceTimeoutMs),
     });
@@ -191,10 +196,10 @@ export class Poller {
         .slice(-limits.marksMax),
     );
     const oldestMs = atMs - this.#periodMs * limits.metricsPeriodsMax;
-    const rows = tablesOf(this.#processes, this.#scrapes, oldestMs);
+    const rows = buildConsoleTables(this.#processes, this.#scrapes, oldestMs);
     const tables = { ...rows, marks: Object.fromEntries(this.#marks) };
-    const delta = differenceOf(this.#tables, tables, atMs);
-    if (!isEmpty(delta)) this.history.add(atMs, tables);
+    const delta = deltaBetween(this.#tables, tables, atMs);
+    if (!isEmptyDelta(delta)) this.history.add(atMs, tables);
     this.#tables = tables;
     this.#polledAtMs = atMs;
     // An empty delta serves as a heartbeat.
@@ -204,7 +209,7 @@ export class Poller {
 
 const statesOf = (rows: readonly ProcessRow[]): string =>
   rows
-    .map((row) => `${row.instance} ${row.state} ${processOf(row)}`)
+    .map((row) => `${row.instance} ${row.state} ${processIdentityOf(row)}`)
     .sort()
     .join();
 

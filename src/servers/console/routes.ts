@@ -1,30 +1,30 @@
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { actions } from '../../operations/control/index.ts';
-import type { Audit } from './audit.ts';
+import { processActions } from '../../operations/control/index.ts';
+import type { AuditAction } from './audit.ts';
 import type { DrillFeed } from './drill-feed.ts';
-import type { Platform } from './platform.ts';
+import type { ConsoleBackend } from './platform.ts';
 import type { Poller } from './poller.ts';
 import { listReports, readReport } from './reports.ts';
-import { eventText, type Viewers } from './viewers.ts';
+import { formatServerSentEvent, type ViewerStreams } from './viewers.ts';
 
-export interface RouteParts {
-  readonly platform: Platform;
+export interface RouteDependencies {
+  readonly platform: ConsoleBackend;
   readonly poller: Poller;
-  readonly viewers: Viewers;
+  readonly viewers: ViewerStreams;
   readonly drills: DrillFeed;
   readonly reports: string | undefined;
 }
 
-export function addReads(app: FastifyInstance, parts: RouteParts): void {
+export function addReadRoutes(app: FastifyInstance, parts: RouteDependencies): void {
   const { platform, poller, viewers, drills, reports } = parts;
   // A HEAD request for a stream would never end.
   app.get('/api/stream', { exposeHeadRoute: false }, (_request, reply) => {
     const atMs = poller.polledAtMs;
     viewers.add(reply.raw, [
-      eventText('tables', { atMs, tables: poller.tables }),
-      eventText('drill', { isAll: true, events: drills.events }),
-      eventText('platform', { isThere: poller.isPlatformThere }),
+      formatServerSentEvent('tables', { atMs, tables: poller.tables }),
+      formatServerSentEvent('drill', { isAll: true, events: drills.events }),
+      formatServerSentEvent('platform', { isThere: poller.isPlatformThere }),
     ]);
     reply.hijack();
   });
@@ -43,11 +43,12 @@ export function addReads(app: FastifyInstance, parts: RouteParts): void {
 }
 
 /** Registers the routes that change state. Each request is audited, even if it is rejected. */
-export function addActions(app: FastifyInstance, platform: Platform, audit: Audit): void {
+export function addActionRoutes(app: FastifyInstance, platform: ConsoleBackend, audit: AuditAction): void {
   app.post('/api/act', (request) => {
     const { action, names } = Object(request.body);
-    const known = actions.find((each) => each === action);
-    if (known === undefined || !isNames(names)) throw malformed('{"action":"kill","names":["echo-a-1"]}');
+    const known = processActions.find((each) => each === action);
+    if (known === undefined || !isNames(names))
+      throw malformedRequestError('{"action":"kill","names":["echo-a-1"]}');
     const text = `${known} ${names.join(' ')}`;
     return audit(text, request.ip, platform.act({ action: known, names }), ({ results }) =>
       results.map((each) => each.text).join(' '),
@@ -57,7 +58,7 @@ export function addActions(app: FastifyInstance, platform: Platform, audit: Audi
   app.post('/api/drill', (request) => {
     const { drill, system } = Object(request.body);
     if (typeof drill !== 'string' || typeof system !== 'string')
-      throw malformed('{"drill":"kill","system":"kvs"}');
+      throw malformedRequestError('{"drill":"kill","system":"kvs"}');
     const started = platform.startDrill({ drill, system });
     return audit(`drill ${drill} ${system}`, request.ip, started, () => 'begun');
   });
@@ -72,5 +73,5 @@ export function addActions(app: FastifyInstance, platform: Platform, audit: Audi
 const isNames = (value: unknown): value is string[] =>
   Array.isArray(value) && value.length > 0 && value.every((each) => typeof each === 'string');
 
-export const malformed = (form: string): HoldfastError =>
+export const malformedRequestError = (form: string): HoldfastError =>
   new HoldfastError('invalid_argument', `The body must be like ${form}.`);

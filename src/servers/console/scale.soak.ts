@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { watchSynthetic } from './testing/watched.ts';
+import { openSyntheticConsole } from './testing/watched.ts';
 
 const watchedS = 20;
 
@@ -8,7 +8,7 @@ it.each([
   [20, 10],
   [200, 1],
 ])('watching %i services of %i instances costs less than a quarter of a core', async (services, each) => {
-  const { browser, go, close } = await watchSynthetic(services, each);
+  const { browser, go, close } = await openSyntheticConsole(services, each);
   onTestFinished(close);
   const devtools = await browser.newBrowserCDPSession();
   /** Returns the total CPU time of all browser processes. */

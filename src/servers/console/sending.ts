@@ -12,12 +12,12 @@ import type { JsonSchema } from '../../application/api/schemas/index.ts';
 import { describeError, HoldfastError, operationsPath } from '../../foundation/std/index.ts';
 import type { RequestOptions } from '../../network/calls/index.ts';
 import type { ProcessRow } from '../../operations/control/index.ts';
-import type { Audit } from './audit.ts';
+import type { AuditAction } from './audit.ts';
 import type { ServiceContract } from './contracts.ts';
 import { readOnlyText } from './deployed.ts';
 import { firstReadyInstance, type InstanceClient } from './instance-client.ts';
 import { limits } from './limits.ts';
-import { malformed } from './routes.ts';
+import { malformedRequestError } from './routes.ts';
 
 /** What the APIs screen asks the console to send. */
 export interface FormRequest {
@@ -39,7 +39,11 @@ export interface FormResponse {
 }
 
 /** The page names a service and an operation. The address, method and path never come from the page. */
-export function addSending(app: FastifyInstance, instances: InstanceClient, audit: Audit): void {
+export function addSendRequestRoute(
+  app: FastifyInstance,
+  instances: InstanceClient,
+  audit: AuditAction,
+): void {
   app.post<{ Params: { service: string; name: string } }>(
     '/api/contracts/:service/:name',
     ({ params: { service, name }, body, ip }) =>
@@ -81,7 +85,7 @@ const reservedHeaders =
 function formRequestOf(body: unknown): FormRequest {
   const { input, user, headers = {} } = Object(body) as FormRequest;
   if ((user !== undefined && typeof user !== 'string') || headers?.constructor !== Object) {
-    throw malformed('{"input":{},"user":"ada","headers":{"x-page":"2"}}');
+    throw malformedRequestError('{"input":{},"user":"ada","headers":{"x-page":"2"}}');
   }
   for (const [name, value] of Object.entries(headers)) {
     if (!/^[\w-]+$/.test(name) || reservedHeaders.test(name) || !/^[ -~]*$/.test(String(value))) {

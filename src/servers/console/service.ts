@@ -1,25 +1,25 @@
 import { defineService, type ServiceDefinition } from '../../application/service/index.ts';
 import { clusterTls, secureConnectionsTo } from '../../foundation/tls/index.ts';
 import { consoleTokenOf } from '../../operations/control/index.ts';
-import { guard } from './access.ts';
+import { requireConsoleToken } from './access.ts';
 import { createAudit } from './audit.ts';
 import { addContracts } from './contracts.ts';
-import { deployedPlatform } from './deployed.ts';
+import { deploymentBackend } from './deployed.ts';
 import { DrillFeed } from './drill-feed.ts';
 import { addEffectiveConfig } from './effective.ts';
 import { InstanceClient } from './instance-client.ts';
 import { addJobs } from './jobs.ts';
 import { addPage } from './page-files.ts';
-import { UpPlatform } from './platform.ts';
+import { SupervisorBackend } from './platform.ts';
 import { Poller } from './poller.ts';
-import { addActions, addReads } from './routes.ts';
-import { addSending } from './sending.ts';
+import { addActionRoutes, addReadRoutes } from './routes.ts';
+import { addSendRequestRoute } from './sending.ts';
 import { consoleSettings } from './settings.ts';
 import { addStatements } from './statements.ts';
 import { addTelemetry } from './telemetry.ts';
 import { addTransactions } from './transactions.ts';
 import { addKeyVersions } from './versions.ts';
-import { Viewers } from './viewers.ts';
+import { ViewerStreams } from './viewers.ts';
 
 /** Serves a web page that shows a running topology, and lets a user with its token act on it. */
 export function consoleService(): ServiceDefinition {
@@ -35,8 +35,9 @@ export function consoleService(): ServiceDefinition {
       const collector = env.variables.HOLDFAST_COLLECTOR || undefined;
       const served = env.variables.HOLDFAST_SERVE?.trim() || undefined;
       const place = { registries: env.registries, served, collector, key: clusterKey ?? '' };
-      const platform = control === undefined ? deployedPlatform(place, clock) : new UpPlatform(control);
-      const viewers = new Viewers();
+      const platform =
+        control === undefined ? deploymentBackend(place, clock) : new SupervisorBackend(control);
+      const viewers = new ViewerStreams();
       const poller = new Poller({
         platform,
         clock,
@@ -56,9 +57,9 @@ export function consoleService(): ServiceDefinition {
       // In a deployment, a token derived from the cluster key changes when that key is rotated.
       const isDerived = control === undefined && token === consoleTokenOf(env.variables.CLUSTER_KEY ?? '');
       const currentToken = (): string => (isDerived ? consoleTokenOf(env.clusterKey ?? '') : token);
-      guard(app, { token: currentToken, host: env.host, port: env.port });
-      addReads(app, { platform, poller, viewers, drills, reports });
-      addActions(app, platform, audit);
+      requireConsoleToken(app, { token: currentToken, host: env.host, port: env.port });
+      addReadRoutes(app, { platform, poller, viewers, drills, reports });
+      addActionRoutes(app, platform, audit);
       const endTails = addTelemetry(app, { collector: () => poller.addressOf('collector'), clusterKey });
       const instanceClient = new InstanceClient({ poller, clusterKey, isReadOnly: !control });
       addEffectiveConfig(app, instanceClient);
@@ -67,7 +68,7 @@ export function consoleService(): ServiceDefinition {
       addTransactions(app, instanceClient, audit);
       addJobs(app, instanceClient, audit);
       addStatements(app, instanceClient);
-      addSending(app, instanceClient, audit);
+      addSendRequestRoute(app, instanceClient, audit);
       addPage(app);
       poller.start();
       drills.follow();

@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { HeldLocks, TransactionDetails } from '../../application/transactions/index.ts';
 import { locksPath, transactionsPath } from '../../foundation/std/index.ts';
-import type { Audit } from './audit.ts';
+import type { AuditAction } from './audit.ts';
 import type { InstanceClient } from './instance-client.ts';
 
 export type ListedTransaction = TransactionDetails & { readonly service: string };
@@ -13,7 +13,7 @@ export interface TransactionList {
   readonly problems: readonly string[];
 }
 
-export function addTransactions(app: FastifyInstance, client: InstanceClient, audit: Audit): void {
+export function addTransactions(app: FastifyInstance, client: InstanceClient, audit: AuditAction): void {
   app.get<{ Querystring: { state?: string } }>('/api/transactions', async ({ query: { state } }) => {
     const problems: string[] = [];
     const query = state ? `?${new URLSearchParams({ state })}` : '';

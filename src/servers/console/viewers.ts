@@ -3,13 +3,15 @@ import { EventStreams, formatEvent, startEventStream } from '../../application/s
 import { limits } from './limits.ts';
 import type { StreamEvents } from './wire.ts';
 
-export const eventText: <Name extends keyof StreamEvents>(name: Name, data: StreamEvents[Name]) => string =
-  formatEvent;
+export const formatServerSentEvent: <Name extends keyof StreamEvents>(
+  name: Name,
+  data: StreamEvents[Name],
+) => string = formatEvent;
 
 const retry = 'retry: 1000\n\n';
 
 /** The event streams of all open console pages. */
-export class Viewers {
+export class ViewerStreams {
   readonly #streams = new EventStreams(limits.viewerUnreadBytesMax);
 
   /** `initial` is the current state. A page over the limit gets the event `full`, and retries by itself. */
@@ -19,11 +21,11 @@ export class Viewers {
       return;
     }
     startEventStream(response);
-    response.end(retry + eventText('full', {}));
+    response.end(retry + formatServerSentEvent('full', {}));
   }
 
   broadcast<Name extends keyof StreamEvents>(name: Name, data: StreamEvents[Name]): void {
-    if (this.#streams.size > 0) this.#streams.send(eventText(name, data));
+    if (this.#streams.size > 0) this.#streams.send(formatServerSentEvent(name, data));
   }
 
   close(): void {

@@ -4,24 +4,24 @@ import type { DrillEvent, ProcessRow } from '../../operations/control/index.ts';
  * The data that the console sends to its page: first all rows, then those that change. Times are milliseconds
  * since the Unix epoch, and metrics have three significant digits.
  */
-export interface Tables {
+export interface ConsoleTables {
   /** By instance. */
-  readonly instances: Table<InstanceRow>;
+  readonly instances: RowsByKey<InstanceRow>;
   /** By service; `*` is all of them together. */
-  readonly services: Table<ServiceRow>;
+  readonly services: RowsByKey<ServiceRow>;
   /** By `caller>service`. */
-  readonly edges: Table<EdgeRow>;
+  readonly edges: RowsByKey<EdgeRow>;
   /** By time and text. */
-  readonly marks: Table<Mark>;
+  readonly marks: RowsByKey<ChartAnnotation>;
 }
 
-export type Table<Row> = Readonly<Record<string, Row>>;
-export type TableName = keyof Tables;
+export type RowsByKey<Row> = Readonly<Record<string, Row>>;
+export type TableName = keyof ConsoleTables;
 
-export interface Delta {
+export interface TablesDelta {
   readonly atMs: number;
   /** The complete content of new and changed rows. */
-  readonly set: { readonly [Name in TableName]?: Tables[Name] };
+  readonly set: { readonly [Name in TableName]?: ConsoleTables[Name] };
   /** Keys of rows that are gone. */
   readonly gone: { readonly [Name in TableName]?: readonly string[] };
 }
@@ -29,8 +29,8 @@ export interface Delta {
 /** Events of the stream, by their names. */
 export interface StreamEvents {
   /** The full state, which is sent first. */
-  readonly tables: { readonly atMs: number; readonly tables: Tables };
-  readonly delta: Delta;
+  readonly tables: { readonly atMs: number; readonly tables: ConsoleTables };
+  readonly delta: TablesDelta;
   /** Events of the current or last drill. With `isAll` they replace all earlier ones. */
   readonly drill: { readonly isAll: boolean; readonly events: readonly DrillEvent[] };
   /** Whether `up` responds. If it does not, all data here is stale. */
@@ -42,12 +42,12 @@ export interface StreamEvents {
 /** The last 15 minutes, as an initial state and its deltas. */
 export interface RecentHistory {
   readonly atMs: number;
-  readonly tables: Tables;
-  readonly deltas: readonly Delta[];
+  readonly tables: ConsoleTables;
+  readonly deltas: readonly TablesDelta[];
 }
 
 /** The requests completed in the last period. */
-export interface Traffic {
+export interface TrafficStats {
   readonly perS: number;
   readonly errorsPerS: number;
   readonly p50Ms: number | null;
@@ -58,7 +58,7 @@ export interface InstanceRow extends ProcessRow {
   /** The instance has not responded for several seconds, or not yet. */
   readonly isSilent: boolean;
   /** Null until the instance has reported metrics. */
-  readonly traffic: Traffic | null;
+  readonly traffic: TrafficStats | null;
   /** Requests shed for lack of capacity. */
   readonly shedPerS: number;
   /** Calls in flight from all callers, and the sum of their concurrency limits. */
@@ -86,7 +86,7 @@ export interface CallerWarning {
   readonly probeAtMs: number | null;
 }
 
-export interface ServiceRow extends Omit<Traffic, 'perS'> {
+export interface ServiceRow extends Omit<TrafficStats, 'perS'> {
   readonly service: string;
   /** Null if neither the service nor any of its callers reports metrics. */
   readonly perS: number | null;
@@ -94,7 +94,7 @@ export interface ServiceRow extends Omit<Traffic, 'perS'> {
 }
 
 /** The traffic from one service to another, counted in attempts, including retries. */
-export interface EdgeRow extends Traffic {
+export interface EdgeRow extends TrafficStats {
   readonly caller: string;
   readonly service: string;
   readonly queued: number;
@@ -104,7 +104,7 @@ export interface EdgeRow extends Traffic {
 }
 
 /** An action or incident, shown as an annotation on every chart. */
-export interface Mark {
+export interface ChartAnnotation {
   readonly atMs: number;
   readonly kind: 'broken' | 'healed' | 'action' | 'died';
   readonly text: string;

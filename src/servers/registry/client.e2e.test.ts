@@ -1,8 +1,8 @@
 import * as net from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { newIncarnation } from '../../network/registry/index.ts';
-import { ClientUnderTest, instance } from './testing/client-under-test.ts';
-import { host, RegistryUnderTest } from './testing/registry-under-test.ts';
+import { ClientUnderTest, testInstance } from './testing/client-under-test.ts';
+import { RegistryUnderTest, testHost } from './testing/registry-under-test.ts';
 
 const clients: ClientUnderTest[] = [];
 const registries: RegistryUnderTest[] = [];
@@ -35,7 +35,7 @@ describe('registry client', () => {
     const watcher = startClient([registry.address]);
     const announcer = startClient([registry.address], { watch: 'other' });
     await until(() => expect(watcher.history).toEqual(['asking', '']));
-    const announcement = announcer.client.announce({ ...instance('a-1'), state: 'starting' }, 'a');
+    const announcement = announcer.client.announce({ ...testInstance('a-1'), state: 'starting' }, 'a');
     await until(() => expect(watcher.shown).toBe('a-1:starting'));
     announcement.setState('ready');
     await until(() => expect(watcher.shown).toBe('a-1'));
@@ -72,7 +72,7 @@ describe('registry client', () => {
     const { port } = gone;
     await gone.stop();
     const watcher = startClient([gone.address]);
-    const announcement = watcher.client.announce(instance('a-1'), 'a');
+    const announcement = watcher.client.announce(testInstance('a-1'), 'a');
     await until(() => expect(watcher.history).toEqual(['asking', 'unreachable']));
     expect(watcher.views[1]).toMatchObject({
       why: expect.stringMatching(/No registry can be reached at http.*ECONNREFUSED/),
@@ -86,23 +86,23 @@ describe('registry client', () => {
   it('gives up deregistering after one second', async () => {
     const registry = await startRegistry();
     const client = startClient([registry.address]);
-    const announcement = client.client.announce(instance('a-1'), 'a');
+    const announcement = client.client.announce(testInstance('a-1'), 'a');
     await until(() => expect(client.shown).toBe('a-1'));
     await registry.stop();
-    const startedMs = host.clock.nowMs();
+    const startedMs = testHost.clock.nowMs();
     expect(await new Promise((resolve) => announcement.withdraw(resolve))).toBe(false);
-    expect(host.clock.nowMs() - startedMs).toBeLessThan(1500);
+    expect(testHost.clock.nowMs() - startedMs).toBeLessThan(1500);
   });
 
   it('reports a rejected cluster key once, with a remedy', async () => {
     const registry = await startRegistry({ key: 'right' });
     const wrong = startClient([registry.address], { key: 'wrong' });
-    wrong.client.announce(instance('a-1'), 'a');
-    wrong.client.announce(instance('a-2'), 'a');
+    wrong.client.announce(testInstance('a-1'), 'a');
+    wrong.client.announce(testInstance('a-2'), 'a');
     await until(() => expect(wrong.eventTypes()).toContain('key-refused'));
-    wrong.client.announce(instance('a-4'), 'a');
+    wrong.client.announce(testInstance('a-4'), 'a');
     const right = startClient([registry.address], { key: 'right' });
-    right.client.announce(instance('a-3'), 'a');
+    right.client.announce(testInstance('a-3'), 'a');
     await until(() => expect(wrong.shown).toBe('a-3'));
     const refusals = wrong.events.filter(({ type }) => type === 'key-refused');
     expect(refusals).toEqual([
@@ -117,13 +117,13 @@ describe('registry client', () => {
   it('emits superseded when a newer process registers its id', async () => {
     const registry = await startRegistry();
     const first = startClient([registry.address]);
-    first.client.announce({ ...instance('a-1', 1111), incarnation: newIncarnation(host) }, 'a');
+    first.client.announce({ ...testInstance('a-1', 1111), incarnation: newIncarnation(testHost) }, 'a');
     await until(() => expect(first.shown).toBe('a-1'));
     // Incarnations have a resolution of one millisecond.
-    const startMs = host.clock.wallMs();
-    await until(() => expect(host.clock.wallMs()).toBeGreaterThan(startMs + 1));
+    const startMs = testHost.clock.wallMs();
+    await until(() => expect(testHost.clock.wallMs()).toBeGreaterThan(startMs + 1));
     const second = startClient([registry.address]);
-    second.client.announce(instance('a-1', 2222), 'a');
+    second.client.announce(testInstance('a-1', 2222), 'a');
     await until(() => expect(first.eventTypes()).toContain('superseded'));
     const why = expect.stringMatching(/a\/a-1 is registered by a newer process, at 127\.0\.0\.1:2222/);
     expect(first.events.find(({ type }) => type === 'superseded')).toMatchObject({ why });
@@ -141,7 +141,7 @@ describe('registry client', () => {
     const registry = await startRegistry();
     const { client } = startClient([registry.address]);
     expect(() => client.discovery.watch('No Name', () => {})).toThrow(/service name "No Name" must be/);
-    expect(() => client.announce({ ...instance('a-1'), id: 'a/1' }, 'a')).toThrow(
+    expect(() => client.announce({ ...testInstance('a-1'), id: 'a/1' }, 'a')).toThrow(
       /instance id "a\/1" must be/,
     );
     await client.close();

@@ -7,7 +7,7 @@ import {
   redisAddress,
   type StoreEvent,
 } from '../../network/registry/index.ts';
-import type { Enrolments } from './classic/enrolments.ts';
+import type { EnrolmentStore } from './classic/enrolments.ts';
 import { RedisEnrolments } from './classic/redis-enrolments.ts';
 
 export interface StoreSettings {
@@ -20,7 +20,7 @@ export interface StoreSettings {
 export interface OpenedStore {
   readonly store: RegistryStore;
   /** Set if the store also keeps classic registrations. Otherwise they are stored separately. */
-  readonly enrolments: Enrolments | undefined;
+  readonly enrolments: EnrolmentStore | undefined;
 }
 
 /** Earlier releases read `REDIS_URL`, which applications use too. It is still the fallback. */

@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { ClientUnderTest, instance } from './testing/client-under-test.ts';
+import { ClientUnderTest, testInstance } from './testing/client-under-test.ts';
 import { RegistryUnderTest } from './testing/registry-under-test.ts';
 
 const clients: ClientUnderTest[] = [];
@@ -27,7 +27,7 @@ describe('a registry outage', { timeout: 60_000, concurrent: true }, () => {
   it("does not change a watcher's view when the registry restarts empty", async () => {
     const first = await RegistryUnderTest.start();
     for (const id of ['a-1', 'a-2']) {
-      startClient([first.address], { watch: 'other' }).client.announce(instance(id), 'a');
+      startClient([first.address], { watch: 'other' }).client.announce(testInstance(id), 'a');
     }
     const watcher = startClient([first.address]);
     await until(() => expect(watcher.shown).toBe('a-1 a-2'));
@@ -49,7 +49,7 @@ describe('a registry outage', { timeout: 60_000, concurrent: true }, () => {
     const first = await RegistryUnderTest.start();
     const [dying, living] = ['a-1', 'a-2'].map((id) => {
       const owner = startClient([first.address], { watch: 'other' });
-      owner.client.announce(instance(id), 'a');
+      owner.client.announce(testInstance(id), 'a');
       return owner;
     });
     const watcher = startClient([first.address]);
@@ -68,7 +68,7 @@ describe('a registry outage', { timeout: 60_000, concurrent: true }, () => {
     const second = await RegistryUnderTest.start();
     const both = [first.address, second.address];
     const owner = startClient(both, { watch: 'other' });
-    owner.client.announce(instance('a-1'), 'a');
+    owner.client.announce(testInstance('a-1'), 'a');
     const watcher = startClient(both);
     await until(() => expect(watcher.shown).toBe('a-1'));
     await until(async () =>

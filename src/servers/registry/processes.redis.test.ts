@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { ClientUnderTest, instance } from './testing/client-under-test.ts';
-import { connectToRedis, ownPrefix, redisUrl, removeKeys } from './testing/redis-under-test.ts';
+import { ClientUnderTest, testInstance } from './testing/client-under-test.ts';
+import { connectToRedis, redisUrl, removeKeys, uniqueKeyPrefix } from './testing/redis-under-test.ts';
 import { RawWatch } from './testing/registry-under-test.ts';
 
 // These tests use the Redis at 127.0.0.1:6379, with a key prefix of their own.
@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 
 beforeEach(() => {
-  prefix = ownPrefix();
+  prefix = uniqueKeyPrefix();
 });
 
 afterEach(async () => {
@@ -127,7 +127,7 @@ describe('two registries on one Redis', { timeout: 60_000 }, () => {
     const both = await Promise.all([RegistryProcess.start(), RegistryProcess.start()]);
     const [one, two] = both;
     const owner = startClient(both, 'other');
-    const announcement = owner.client.announce(instance('a-1'), 'a');
+    const announcement = owner.client.announce(testInstance('a-1'), 'a');
     const watcher = startClient(both);
     await until(() => expect(watcher.shown).toBe('a-1'));
     announcement.setState('draining');

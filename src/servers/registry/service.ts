@@ -17,9 +17,9 @@ import {
   type RegistryStore,
   serviceName,
 } from '../../network/registry/index.ts';
-import { addClassicRegistration, type ClassicForm } from './classic/routes.ts';
+import { addClassicRegistration, type ClassicRegistrationHooks } from './classic/routes.ts';
 import { openStore, type StoreSettings } from './open-store.ts';
-import { listOf, putInstance, removeInstance } from './store-calls.ts';
+import { listInstances, putInstance, removeInstance } from './store-calls.ts';
 import { WatchStreams } from './watch-streams.ts';
 
 export interface RegistryServiceOptions extends StoreSettings {
@@ -58,7 +58,7 @@ function addReadRoutes(
   app: FastifyInstance,
   store: RegistryStore,
   streams: WatchStreams,
-  classic: ClassicForm,
+  classic: ClassicRegistrationHooks,
 ): void {
   app.get('/status', ({ host, socket }) => {
     const where = host === '' ? `${socket.localAddress}:${socket.localPort}` : host;
@@ -66,7 +66,7 @@ function addReadRoutes(
   });
 
   app.get('/v1/services', async () => {
-    const { position, warming, held, instances } = await listOf(store, undefined);
+    const { position, warming, held, instances } = await listInstances(store, undefined);
     // Without a prototype: `constructor` is a service name like any other.
     const services: Record<string, Instance[]> = Object.create(null);
     for (const { service, instance } of instances) {
@@ -77,7 +77,7 @@ function addReadRoutes(
   });
 
   app.get<{ Params: { service: string } }>('/v1/services/:service', async ({ params }) => {
-    const { position, warming, instances } = await listOf(store, readService(params.service));
+    const { position, warming, instances } = await listInstances(store, readService(params.service));
     return { revision: position.revision, warming, instances: instances.map(({ instance }) => instance) };
   });
 
@@ -96,7 +96,7 @@ function addWriteRoutes(
   app: FastifyInstance,
   store: RegistryStore,
   { requireCaller }: ServiceContext,
-  { endProbing }: ClassicForm,
+  { endProbing }: ClassicRegistrationHooks,
 ): void {
   const internal = { onRequest: requireCaller('*') };
 

@@ -55,7 +55,7 @@ export async function removeInstance(
 }
 
 /** Lists the instances of one service, or of all. */
-export function listOf(store: RegistryStore, service: string | undefined): Promise<Listing> {
+export function listInstances(store: RegistryStore, service: string | undefined): Promise<Listing> {
   return callStore<ListOutcome>((done) => store.list(service, done));
 }
 

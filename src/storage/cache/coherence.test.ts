@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from './limits.ts';
 import { originName } from './testing/origin.ts';
-import { World } from './testing/world.ts';
+import { CacheSimulation } from './testing/world.ts';
 
 const { leaseMs } = limits;
 
 /** A duration that is much shorter than a lease. */
 const soonMs = 20;
 
-function readingWorld(): World {
-  const world = new World('one', 'two');
+function readingWorld(): CacheSimulation {
+  const world = new CacheSimulation('one', 'two');
   world.write('a');
   for (const name of ['one', 'two']) expect(world.read(name, 'a')).toBe(1);
   return world;
 }
 
-const hits = (world: World, name: string): number => world.reader(name).cache.statistics.hits;
+const hits = (world: CacheSimulation, name: string): number => world.reader(name).cache.statistics.hits;
 
 describe('caches subscribed to an invalidation source', () => {
   it('every cache drops a changed key before the write is acknowledged', () => {

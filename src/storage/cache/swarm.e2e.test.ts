@@ -9,7 +9,7 @@ import {
   swarm,
 } from '../../verification/simulator/index.ts';
 import type { CacheStatistics, FeedEvent } from './index.ts';
-import { Ledger } from './testing/ledger.ts';
+import { StaleReadChecker } from './testing/ledger.ts';
 import { Origin, originName } from './testing/origin.ts';
 import { CachedReader } from './testing/reader.ts';
 
@@ -24,7 +24,7 @@ const kinds: readonly FaultKind[] = [
 /** An origin whose values change, and three processes that read them through a cache. */
 class CacheSwarm implements Subject {
   readonly #simulation: Simulation;
-  readonly #ledger = new Ledger();
+  readonly #ledger = new StaleReadChecker();
   readonly #lives: CachedReader[] = [];
   #isLoading = true;
   #acknowledged = 0;

@@ -19,7 +19,7 @@ export const messageKinds = {
   leave: 5,
 } as const;
 
-export interface Grant {
+export interface LeaseGrant {
   readonly askedMs: number;
   readonly leaseMs: number;
   readonly number: number;
@@ -33,7 +33,7 @@ export function encodeNumber(number: number): Uint8Array {
   return writer.take();
 }
 
-export function encodeGrant({ askedMs, leaseMs, number }: Grant): Uint8Array {
+export function encodeGrant({ askedMs, leaseMs, number }: LeaseGrant): Uint8Array {
   writer.varint(askedMs);
   writer.varint(leaseMs);
   writer.varint(number);
@@ -58,7 +58,7 @@ export function decodeNumber(payload: Uint8Array): number {
   return number;
 }
 
-export function decodeGrant(payload: Uint8Array): Grant {
+export function decodeGrant(payload: Uint8Array): LeaseGrant {
   const reader = new ByteReader(payload);
   const grant = { askedMs: reader.varint(), leaseMs: reader.varint(), number: reader.varint() };
   reader.end();

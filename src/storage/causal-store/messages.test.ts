@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import * as messages from './messages.ts';
-import { dot, id, vector } from './testing/records.ts';
+import { parseDot, parseVector, testId } from './testing/records.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 const greeting = {
   group: 0,
   address: 'r1:8090',
-  node: id('1'),
+  node: testId('1'),
   start: 2,
-  origin: id('a'),
-  applied: vector('a5 b300'),
+  origin: testId('a'),
+  applied: parseVector('a5 b300'),
 };
-const setBy = { rank: 2, stamp: 300, origin: id('b'), sequence: 4 };
+const setBy = { rank: 2, stamp: 300, origin: testId('b'), sequence: 4 };
 const verdict = {
   judgement: 'rejoin',
   listed: true,
   presenceBy: setBy,
   bindingBy: undefined,
-  forgotten: dot('a300'),
+  forgotten: parseDot('a300'),
 } as const;
 const records = {
   epoch: 3,
@@ -44,17 +44,17 @@ const golden = [
   ],
   [
     'pull',
-    { epoch: 3, accepted: vector('a5') },
-    messages.encodePull({ epoch: 3, accepted: vector('a5') }),
+    { epoch: 3, accepted: parseVector('a5') },
+    messages.encodePull({ epoch: 3, accepted: parseVector('a5') }),
     messages.decodePull,
     '0301aaaaaaaaaaaaaaaa05',
   ],
   ['records', records, messages.encodeRecords(records), messages.decodeRecords, '03010101020203'],
-  ['ack', dot('a7'), messages.encodeAck(dot('a7')), messages.decodeAck, 'aaaaaaaaaaaaaaaa07'],
+  ['ack', parseDot('a7'), messages.encodeAck(parseDot('a7')), messages.decodeAck, 'aaaaaaaaaaaaaaaa07'],
   [
     'join',
-    { epoch: 2, node: id('c') },
-    messages.encodeJoin({ epoch: 2, node: id('c') }),
+    { epoch: 2, node: testId('c') },
+    messages.encodeJoin({ epoch: 2, node: testId('c') }),
     messages.decodeJoin,
     '02cccccccccccccccc',
   ],

@@ -26,7 +26,7 @@ export interface Greeting {
  */
 export type GreetingVerdict = 'open' | 'rejoin' | 'restored' | 'fenced' | 'foreign';
 
-export interface Verdict {
+export interface VerdictMessage {
   readonly judgement: GreetingVerdict;
   /** Whether the sender knows the receiver's address as a member. */
   readonly listed: boolean;
@@ -46,12 +46,12 @@ export interface Verdict {
  * Requests the records that the sender lacks. Responses carry this epoch; those of earlier epochs are
  * ignored.
  */
-export interface Pull {
+export interface PullRequest {
   readonly epoch: number;
   readonly accepted: ReadonlyMap<string, number>;
 }
 
-export interface Records {
+export interface RecordsMessage {
   readonly epoch: number;
   /** Whether a request waits for the acknowledgement that the records are durable. */
   readonly wantsAck: boolean;
@@ -89,45 +89,45 @@ export function decodeGreeting(bytes: Uint8Array): Greeting | undefined {
   return greeting;
 }
 
-export function encodeVerdict(verdict: Verdict): Uint8Array {
+export function encodeVerdict(verdict: VerdictMessage): Uint8Array {
   writer.u8(judgements.indexOf(verdict.judgement));
   writer.u8(verdict.listed ? 1 : 0);
-  writeSetBy(writer, verdict.presenceBy);
-  writeSetBy(writer, verdict.bindingBy);
+  writeRegisterWrite(writer, verdict.presenceBy);
+  writeRegisterWrite(writer, verdict.bindingBy);
   writer.u8(verdict.forgotten === undefined ? 0 : 1);
   if (verdict.forgotten !== undefined) writeDot(writer, verdict.forgotten);
   return writer.take();
 }
 
-export function decodeVerdict(bytes: Uint8Array): Verdict {
+export function decodeVerdict(bytes: Uint8Array): VerdictMessage {
   const reader = new ByteReader(bytes);
   const judgement = judgements[reader.u8()];
   if (judgement === undefined) throw new MalformedBytes('A verdict is unknown.');
   const verdict = {
     judgement,
     listed: reader.u8() === 1,
-    presenceBy: readSetBy(reader),
-    bindingBy: readSetBy(reader),
+    presenceBy: readRegisterWrite(reader),
+    bindingBy: readRegisterWrite(reader),
     forgotten: reader.u8() === 0 ? undefined : readDot(reader),
   };
   reader.end();
   return verdict;
 }
 
-export function encodePull({ epoch, accepted }: Pull): Uint8Array {
+export function encodePull({ epoch, accepted }: PullRequest): Uint8Array {
   writer.varint(epoch);
   writeVector(writer, accepted);
   return writer.take();
 }
 
-export function decodePull(bytes: Uint8Array): Pull {
+export function decodePull(bytes: Uint8Array): PullRequest {
   const reader = new ByteReader(bytes);
   const pull = { epoch: reader.varint(), accepted: readVector(reader) };
   reader.end();
   return pull;
 }
 
-export function encodeRecords({ epoch, wantsAck, records }: Records): Uint8Array {
+export function encodeRecords({ epoch, wantsAck, records }: RecordsMessage): Uint8Array {
   writer.varint(epoch);
   writer.u8(wantsAck ? 1 : 0);
   for (const bytes of records) {
@@ -137,7 +137,7 @@ export function encodeRecords({ epoch, wantsAck, records }: Records): Uint8Array
   return writer.take();
 }
 
-export function decodeRecords(bytes: Uint8Array): Records {
+export function decodeRecords(bytes: Uint8Array): RecordsMessage {
   const reader = new ByteReader(bytes);
   const epoch = reader.varint();
   const wantsAck = reader.u8() === 1;
@@ -183,25 +183,25 @@ export function decodeSnapshotHead(bytes: Uint8Array): SnapshotHead {
 }
 
 /** Requests admission of this node at the sender's address, and a whole snapshot under this epoch. */
-export interface Join {
+export interface JoinRequest {
   readonly epoch: number;
   readonly node: string;
 }
 
-export function encodeJoin({ epoch, node }: Join): Uint8Array {
+export function encodeJoin({ epoch, node }: JoinRequest): Uint8Array {
   writer.varint(epoch);
   writer.id(node);
   return writer.take();
 }
 
-export function decodeJoin(bytes: Uint8Array): Join {
+export function decodeJoin(bytes: Uint8Array): JoinRequest {
   const reader = new ByteReader(bytes);
   const join = { epoch: reader.varint(), node: reader.id() };
   reader.end();
   return join;
 }
 
-export function writeSetBy(to: ByteWriter, by: RegisterWrite | undefined): void {
+export function writeRegisterWrite(to: ByteWriter, by: RegisterWrite | undefined): void {
   to.u8(by === undefined ? 0 : 1);
   if (by === undefined) return;
   to.u8(by.rank);
@@ -210,7 +210,7 @@ export function writeSetBy(to: ByteWriter, by: RegisterWrite | undefined): void 
   to.varint(by.sequence);
 }
 
-export function readSetBy(reader: ByteReader): RegisterWrite | undefined {
+export function readRegisterWrite(reader: ByteReader): RegisterWrite | undefined {
   if (reader.u8() === 0) return undefined;
   const by = {
     rank: reader.u8(),

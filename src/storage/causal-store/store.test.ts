@@ -3,7 +3,7 @@ import { createSimulation } from '../../verification/simulator/index.ts';
 import { type CausalStore, openCausalStore, type StoreResult } from './index.ts';
 import { limits } from './limits.ts';
 import { Cluster, tokenOf } from './testing/cluster.ts';
-import { id } from './testing/records.ts';
+import { testId } from './testing/records.ts';
 import { encodeToken } from './token.ts';
 
 /** Returns the duration and the result of a request. */
@@ -91,7 +91,7 @@ describe('a store of three replicas', () => {
     }
     expect(cluster.store('r1').replica.ledger.state.stampMax).toBe(stampBefore);
     expect(cluster.get('r1', 'a')).toMatchObject({ value: '1' });
-    expect(cluster.get('r1', 'a', encodeToken(0, [{ origin: id('0'), sequence: 1 }]))).toEqual({
+    expect(cluster.get('r1', 'a', encodeToken(0, [{ origin: testId('0'), sequence: 1 }]))).toEqual({
       kind: 'uncovered',
     });
   });

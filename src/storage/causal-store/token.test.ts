@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { forSeeds, pick } from '../../foundation/std/testing/index.ts';
 import { limits } from './limits.ts';
-import { dots, id, randomDot } from './testing/records.ts';
+import { parseDots, randomDot, testId } from './testing/records.ts';
 import { decodeToken, encodeToken } from './token.ts';
 
 function token(hex: string): string {
   return Buffer.from(hex.replaceAll(' ', ''), 'hex').toString('base64url');
 }
 
-const a = id('a');
+const a = testId('a');
 
 describe('a token', () => {
   it('a token matches the golden encoding', () => {
-    expect(encodeToken(0, dots('a5 b300'))).toBe(token(`01 01 00 02 ${a} 05 ${id('b')} ac02`));
-    expect(encodeToken(7, dots('a5'))).toBe(token(`01 01 07 01 ${a} 05`));
+    expect(encodeToken(0, parseDots('a5 b300'))).toBe(token(`01 01 00 02 ${a} 05 ${testId('b')} ac02`));
+    expect(encodeToken(7, parseDots('a5'))).toBe(token(`01 01 07 01 ${a} 05`));
     expect(encodeToken(0, [])).toBe('');
   });
 
@@ -53,7 +53,7 @@ describe('a token', () => {
   });
 
   it('decodes arbitrary input without throwing', () => {
-    const whole = encodeToken(0, dots('a5 b300 c70000'));
+    const whole = encodeToken(0, parseDots('a5 b300 c70000'));
     forSeeds(2_000, (prng) => {
       const bytes = Buffer.from(whole, 'base64url');
       for (let count = prng.below(3); count >= 0; count--)

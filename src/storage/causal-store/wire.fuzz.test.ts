@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../foundation/std/index.ts';
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
 import { forSeeds, pick } from '../../foundation/std/testing/index.ts';
-import { readHeader, writeHeader } from './core/header.ts';
-import { decodeNote, encodeNote } from './core/notes.ts';
-import { emptyStagedSnapshot, Scan, stageChunk } from './core/scan.ts';
+import { readSnapshotTrailer, writeSnapshotTrailer } from './core/header.ts';
+import { decodeJournalNote, encodeJournalNote } from './core/notes.ts';
+import { emptyStagedSnapshot, SnapshotScan, stageChunk } from './core/scan.ts';
 import { State } from './core/state.ts';
 import * as messages from './messages.ts';
-import { encoded, id, randomRecord, vector } from './testing/records.ts';
+import { parseVector, randomRecord, testId, toEncodedRecord } from './testing/records.ts';
 import { decodeRecord, encodeRecord } from './wire.ts';
 
 function randomState(prng: Prng): State {
@@ -16,7 +16,7 @@ function randomState(prng: Prng): State {
   return state;
 }
 
-const identity = { node: id('1'), start: 2, origin: id('a'), address: 'r1:8090' };
+const identity = { node: testId('1'), start: 2, origin: testId('a'), address: 'r1:8090' };
 
 /** Every format read from a disk or a peer, with a generator of valid bytes and its decoder. */
 const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: Uint8Array) => unknown])[] =
@@ -25,15 +25,15 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
     [
       'notes',
       (prng) =>
-        encodeNote({
+        encodeJournalNote({
           note: 'publish',
           rejoins: prng.chance(0.5) ? { ...identity, stamp: 9, leaves: 'o:1' } : undefined,
         }),
-      decodeNote,
+      decodeJournalNote,
     ],
     [
       'greetings',
-      () => messages.encodeGreeting({ ...identity, group: 0, applied: vector('a5 b300') }),
+      () => messages.encodeGreeting({ ...identity, group: 0, applied: parseVector('a5 b300') }),
       messages.decodeGreeting,
     ],
     [
@@ -42,35 +42,39 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
         messages.encodeVerdict({
           judgement: 'rejoin',
           listed: true,
-          presenceBy: { rank: 2, stamp: 300, origin: id('b'), sequence: 4 },
+          presenceBy: { rank: 2, stamp: 300, origin: testId('b'), sequence: 4 },
           bindingBy: undefined,
           forgotten: undefined,
         }),
       messages.decodeVerdict,
     ],
-    ['pulls', () => messages.encodePull({ epoch: 3, accepted: vector('a5 b9') }), messages.decodePull],
+    ['pulls', () => messages.encodePull({ epoch: 3, accepted: parseVector('a5 b9') }), messages.decodePull],
     [
       'batches',
       (prng) =>
         messages.encodeRecords({ epoch: 3, wantsAck: true, records: [encodeRecord(randomRecord(prng))] }),
       (bytes) => messages.decodeRecords(bytes).records.map(decodeRecord),
     ],
-    ['acknowledgements', () => messages.encodeAck({ origin: id('a'), sequence: 7 }), messages.decodeAck],
-    ['joins', () => messages.encodeJoin({ epoch: 2, node: id('c') }), messages.decodeJoin],
+    [
+      'acknowledgements',
+      () => messages.encodeAck({ origin: testId('a'), sequence: 7 }),
+      messages.decodeAck,
+    ],
+    ['joins', () => messages.encodeJoin({ epoch: 2, node: testId('c') }), messages.decodeJoin],
     [
       'headers',
       (prng) => {
         const writer = new ByteWriter();
-        writeHeader(writer, randomState(prng));
+        writeSnapshotTrailer(writer, randomState(prng));
         return writer.take();
       },
-      (bytes) => readHeader(new ByteReader(bytes)).mergeInto(new State()),
+      (bytes) => readSnapshotTrailer(new ByteReader(bytes)).mergeInto(new State()),
     ],
     [
       'chunks of snapshots',
       (prng) => {
-        const tail = [encoded(randomRecord(prng))];
-        return new Scan(randomState(prng), { tail: () => tail }).next() ?? new Uint8Array(0);
+        const tail = [toEncodedRecord(randomRecord(prng))];
+        return new SnapshotScan(randomState(prng), { tail: () => tail }).next() ?? new Uint8Array(0);
       },
       (bytes) => stageChunk(emptyStagedSnapshot(), bytes),
     ],

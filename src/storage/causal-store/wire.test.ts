@@ -1,68 +1,80 @@
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../foundation/std/index.ts';
 import { forSeeds } from '../../foundation/std/testing/index.ts';
-import { decodeNote, encodeNote, type JournalNote } from './core/notes.ts';
+import { decodeJournalNote, encodeJournalNote, type JournalNote } from './core/notes.ts';
 import type { StoreRecord } from './core/record.ts';
 import { limits } from './limits.ts';
-import { claim, dots, id, member, opening, randomRecord, write } from './testing/records.ts';
+import {
+  claimRecord,
+  incarnationStartRecord,
+  memberChangeRecord,
+  parseDots,
+  randomRecord,
+  testId,
+  writeRecord,
+} from './testing/records.ts';
 import { decodeRecord, encodeRecord, wireVersion } from './wire.ts';
 
 /**
  * Golden encodings that existing disks and other versions rely on. A change makes journals unreadable and
  * peers incompatible, so it needs a new version and a reader for the old one.
  */
-const first = { stamp: 7, origin: id('c'), sequence: 9 };
+const first = { stamp: 7, origin: testId('c'), sequence: 9 };
 const golden: readonly (readonly [string, StoreRecord, string])[] = [
   [
     'put',
-    write('a1', { key: 'k', value: '"v"', after: 'b300' }),
+    writeRecord('a1', { key: 'k', value: '"v"', after: 'b300' }),
     '0100aaaaaaaaaaaaaaaa010101bbbbbbbbbbbbbbbbac02016b03227622',
   ],
   [
     'delete',
-    write('a2', { value: undefined, stamp: 2 ** 50 }),
+    writeRecord('a2', { value: undefined, stamp: 2 ** 50 }),
     '0200aaaaaaaaaaaaaaaa02808080808080800200016b',
   ],
   [
     'resubmitted put',
-    write('a3', { value: '1', stamp: 9, first }),
+    writeRecord('a3', { value: '1', stamp: 9, first }),
     '0600aaaaaaaaaaaaaaaa03090007cccccccccccccccc09016b0131',
   ],
   [
     'resubmitted delete',
-    write('a3', { value: undefined, stamp: 9, first }),
+    writeRecord('a3', { value: undefined, stamp: 9, first }),
     '0700aaaaaaaaaaaaaaaa03090007cccccccccccccccc09016b',
   ],
-  ['claim', claim('a4', 'b1 c2'), '0300aaaaaaaaaaaaaaaa040402bbbbbbbbbbbbbbbb01cccccccccccccccc02'],
-  ['echo', claim('a5', 'b1', true), '0800aaaaaaaaaaaaaaaa050501bbbbbbbbbbbbbbbb01'],
+  ['claim', claimRecord('a4', 'b1 c2'), '0300aaaaaaaaaaaaaaaa040402bbbbbbbbbbbbbbbb01cccccccccccccccc02'],
+  ['echo', claimRecord('a5', 'b1', true), '0800aaaaaaaaaaaaaaaa050501bbbbbbbbbbbbbbbb01'],
   [
     'opening',
-    opening('a1', {
-      ...{ node: id('d'), start: 3, leaves: 'o:1' },
-      ...{ abandons: [id('e')], vouches: dots('b9'), handsIn: 2 },
+    incarnationStartRecord('a1', {
+      ...{ node: testId('d'), start: 3, leaves: 'o:1' },
+      ...{ abandons: [testId('e')], vouches: parseDots('b9'), handsIn: 2 },
     }),
     '0400aaaaaaaaaaaaaaaa010100dddddddddddddddd0303613a3101036f3a3101eeeeeeeeeeeeeeee' +
       '01bbbbbbbbbbbbbbbb0902',
   ],
   [
     'opening at an unchanged address',
-    opening('a1'),
+    incarnationStartRecord('a1'),
     '0400aaaaaaaaaaaaaaaa010100aaaaaaaaaaaaaaaa0103613a3100000000',
   ],
   [
     'admission',
-    member('a6', { address: 'x:1', present: true, who: id('f') }),
+    memberChangeRecord('a6', { address: 'x:1', present: true, who: testId('f') }),
     '0500aaaaaaaaaaaaaaaa06060003783a3103ffffffffffffffff',
   ],
   [
     'admission that replaces a member',
-    member('a6', { address: 'x:1', present: true, who: id('f'), rebinds: true }),
+    memberChangeRecord('a6', { address: 'x:1', present: true, who: testId('f'), rebinds: true }),
     '0500aaaaaaaaaaaaaaaa06060003783a3107ffffffffffffffff',
   ],
-  ['removal', member('a7', { address: 'x:1', present: false }), '0500aaaaaaaaaaaaaaaa07070003783a3100'],
+  [
+    'removal',
+    memberChangeRecord('a7', { address: 'x:1', present: false }),
+    '0500aaaaaaaaaaaaaaaa07070003783a3100',
+  ],
 ];
 
-const identity = { node: id('1'), start: 2, origin: id('a'), address: 'r1:8090' };
+const identity = { node: testId('1'), start: 2, origin: testId('a'), address: 'r1:8090' };
 const notes: readonly (readonly [JournalNote, string])[] = [
   [{ note: 'identity', ...identity }, '40111111111111111102aaaaaaaaaaaaaaaa0772313a38303930'],
   [{ note: 'list', addresses: ['a:1', 'b:2'] }, '410203613a3103623a32'],
@@ -77,7 +89,7 @@ const notes: readonly (readonly [JournalNote, string])[] = [
     { note: 'publish', rejoins: { ...identity, stamp: 300, leaves: 'o:1' } },
     '45111111111111111102aaaaaaaaaaaaaaaa0772313a38303930ac02036f3a31',
   ],
-  [{ note: 'quarantine-kept', origin: id('a') }, '46aaaaaaaaaaaaaaaa'],
+  [{ note: 'quarantine-kept', origin: testId('a') }, '46aaaaaaaaaaaaaaaa'],
 ];
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
@@ -104,16 +116,21 @@ describe('the record format', () => {
     ['a rebinding without a node', '0500aaaaaaaaaaaaaaaa01010003783a3105'],
     [
       'more resubmitted writes than the sequence limit',
-      hex(encodeRecord(opening('a1', { handsIn: limits.sequenceMax }))),
+      hex(encodeRecord(incarnationStartRecord('a1', { handsIn: limits.sequenceMax }))),
     ],
-    ['too long a key', hex(encodeRecord(write('a1', { key: 'k'.repeat(limits.keyCharactersMax + 1) })))],
+    [
+      'too long a key',
+      hex(encodeRecord(writeRecord('a1', { key: 'k'.repeat(limits.keyCharactersMax + 1) }))),
+    ],
     [
       'too long a value',
-      hex(encodeRecord(write('a1', { value: 'x'.repeat(limits.valueCharactersMax + 1) }))),
+      hex(encodeRecord(writeRecord('a1', { value: 'x'.repeat(limits.valueCharactersMax + 1) }))),
     ],
     [
       'a size above the limit',
-      hex(encodeRecord(claim('a1', Array.from({ length: 420_000 }, (_, n) => `b${n + 1}`).join(' ')))),
+      hex(
+        encodeRecord(claimRecord('a1', Array.from({ length: 420_000 }, (_, n) => `b${n + 1}`).join(' '))),
+      ),
     ],
     ['trailing bytes', '0300aaaaaaaaaaaaaaaa01010000'],
   ])('rejects a record with %s', (_, bytes) => {
@@ -121,15 +138,15 @@ describe('the record format', () => {
   });
 
   it.each(['a b:80', 'a\u202e:80', 'a:0', 'a', `${'a'.repeat(255)}:1`])('rejects address %j', (address) => {
-    const bytes = encodeRecord(member('a1', { address, present: true }));
+    const bytes = encodeRecord(memberChangeRecord('a1', { address, present: true }));
     expect(() => decodeRecord(bytes)).toThrow(MalformedBytes);
   });
 });
 
 describe('the journal note format', () => {
   it.each(notes)('$note', (note, bytes) => {
-    expect(hex(encodeNote(note))).toBe(bytes);
-    const read = decodeNote(Buffer.from(bytes, 'hex'));
+    expect(hex(encodeJournalNote(note))).toBe(bytes);
+    const read = decodeJournalNote(Buffer.from(bytes, 'hex'));
     expect(read).toEqual(note);
   });
 });

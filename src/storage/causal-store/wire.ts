@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, MalformedBytes, readAddress } from '../../foundation/std/index.ts';
 import type { Dot, EncodedRecord, StoreRecord, VersionId, Write } from './core/record.ts';
-import type { Vector } from './core/vector.ts';
+import type { VersionVector } from './core/vector.ts';
 import { limits } from './limits.ts';
 
 /**
@@ -198,7 +198,7 @@ export function readVersion(reader: ByteReader): VersionId {
   return { stamp, ...readDot(reader) };
 }
 
-export function writeVector(to: ByteWriter, vector: Vector): void {
+export function writeVector(to: ByteWriter, vector: VersionVector): void {
   to.varint(vector.size);
   for (const [origin, sequence] of vector) {
     to.id(origin);

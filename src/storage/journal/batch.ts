@@ -4,7 +4,7 @@ import { blockBytes, frameBytes, writeBlock, writeFrame } from './wire.ts';
 const initialBytes = 4096;
 
 /** The buffer of a batch. Later batches reuse it, so a busy journal does not allocate. */
-export class BatchMemory {
+export class BatchBuffer {
   bytes = new Uint8Array(initialBytes);
   view = new DataView(this.bytes.buffer);
 
@@ -19,7 +19,7 @@ export class BatchMemory {
 }
 
 /** The records of one write, in their on-disk form. */
-export class Batch {
+export class WriteBatch {
   readonly segment: Segment;
   /** Position of its first record. */
   readonly first: number;
@@ -28,11 +28,11 @@ export class Batch {
   readonly durables: (() => void)[] = [];
   /** Called when the batch is durable, and also when it is abandoned. */
   readonly settled: (() => void)[] = [];
-  readonly memory: BatchMemory;
+  readonly memory: BatchBuffer;
   #length = 0;
 
   /** Begins after the segment's reserved bytes. The first batch includes the segment's header. */
-  constructor(segment: Segment, position: number, memory: BatchMemory) {
+  constructor(segment: Segment, position: number, memory: BatchBuffer) {
     this.segment = segment;
     this.first = position;
     this.memory = memory;

@@ -1,10 +1,10 @@
 import type { Clock, DiskFailure, Timer } from '../../foundation/host/index.ts';
 import { ignore, type Observe } from '../../foundation/std/index.ts';
-import { Batch, BatchMemory } from './batch.ts';
+import { BatchBuffer, WriteBatch } from './batch.ts';
 import type { JournalEvent } from './events.ts';
 import { limits } from './limits.ts';
 import type { Segment } from './segment.ts';
-import { type DiskSteps, run } from './steps.ts';
+import { type DiskSteps, runDiskSteps } from './steps.ts';
 
 export interface CommitOptions {
   readonly clock: Clock;
@@ -25,13 +25,13 @@ export interface CommitOptions {
  */
 export class GroupCommit {
   readonly #options: CommitOptions;
-  #current: Batch | undefined;
-  #waiting: Batch[] = [];
+  #current: WriteBatch | undefined;
+  #waiting: WriteBatch[] = [];
   /**
    * The buffer of an earlier batch, for reuse. Two buffers alternate: one is written while the other is
    * filled.
    */
-  #spare: BatchMemory | undefined;
+  #spare: BatchBuffer | undefined;
   #queuedBytes = 0;
   #startedMs = 0;
   /** The timer that starts the next write at the end of this event-loop turn. */
@@ -112,15 +112,16 @@ export class GroupCommit {
     yield* segment.close();
   }
 
-  #lastBefore(position: number): Batch | undefined {
-    const isBefore = (batch: Batch | undefined): boolean => batch !== undefined && batch.first < position;
+  #lastBefore(position: number): WriteBatch | undefined {
+    const isBefore = (batch: WriteBatch | undefined): boolean =>
+      batch !== undefined && batch.first < position;
     return this.#waiting.findLast(isBefore) ?? (isBefore(this.#current) ? this.#current : undefined);
   }
 
-  #batchFor(segment: Segment, bytes: number, position: number): Batch {
+  #batchFor(segment: Segment, bytes: number, position: number): WriteBatch {
     const last = this.#waiting.at(-1);
     if (last?.segment === segment && last.length + bytes <= limits.writeBytesMax) return last;
-    const batch = new Batch(segment, position, this.#spare ?? new BatchMemory());
+    const batch = new WriteBatch(segment, position, this.#spare ?? new BatchBuffer());
     this.#spare = undefined;
     this.#waiting.push(batch);
     return batch;
@@ -140,14 +141,15 @@ export class GroupCommit {
     if (batch === undefined || this.#current !== undefined || this.#stopped) return;
     if (!batch.segment.ready) return;
     this.#waiting.shift();
-    if (this.#segment !== undefined && this.#segment !== batch.segment) run(this.#segment.close(), ignore);
+    if (this.#segment !== undefined && this.#segment !== batch.segment)
+      runDiskSteps(this.#segment.close(), ignore);
     this.#segment = batch.segment;
     this.#current = batch;
     this.#startedMs = this.#options.clock.nowMs();
     this.#attempt(batch);
   }
 
-  #attempt(batch: Batch): void {
+  #attempt(batch: WriteBatch): void {
     batch.segment.file.write(batch.offset, batch.bytes, (outcome) => {
       if (this.#stopped) return;
       if (outcome.ok) this.#written(batch);
@@ -156,13 +158,13 @@ export class GroupCommit {
     });
   }
 
-  #hold(batch: Batch): void {
+  #hold(batch: WriteBatch): void {
     const wasHeld = this.held;
     this.#retry = this.#options.clock.setTimer(limits.fullRetryMs, () => this.#attempt(batch));
     if (!wasHeld) this.#options.observe({ type: 'full' });
   }
 
-  #written(batch: Batch): void {
+  #written(batch: WriteBatch): void {
     const { clock, observe, committed } = this.#options;
     if (this.held) observe({ type: 'room' });
     this.#retry = undefined;

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { CrashKind } from '../../verification/simulator/index.ts';
 import { calm, createSimulation, type Simulation } from '../../verification/simulator/index.ts';
-import { Subject } from './testing/subject.ts';
+import { JournalUnderTest } from './testing/subject.ts';
 
 interface Play {
   readonly simulation: Simulation;
-  readonly subject: Subject;
+  readonly subject: JournalUnderTest;
   /** Whether the workload has finished. */
   ended(): boolean;
 }
@@ -14,7 +14,7 @@ interface Play {
 function play(seed: number): Play {
   const simulation = createSimulation({ seed, profile: calm, transcriptLines: 3 });
   let turns = 0;
-  const subject: Subject = new Subject({
+  const subject: JournalUnderTest = new JournalUnderTest({
     simulation,
     segmentBytes: 512,
     olderSnapshots: seed % 2 === 0 ? 0 : 1,

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { simulated as begin, type SimulatedStage as Story } from './testing/simulated.ts';
+import { simulatedFixture as begin, type SimulatedFixture as Story } from './testing/simulated.ts';
 import {
   damageFile,
-  labels,
-  names,
+  listJournalFiles,
   type OpenedJournal,
-  open,
-  record,
-  texts,
+  openTestJournal,
+  recordLabels,
+  recordTexts,
+  textRecord,
   tryOpen,
 } from './testing/stage.ts';
 import { WatchedDisk } from './testing/watched-disk.ts';
@@ -17,7 +17,7 @@ async function fill(at: Story, opened: OpenedJournal, from: number): Promise<num
   let taken = 0;
   for (;;) {
     let durable = false;
-    const accepted = opened.journal.append(record(`r${from + taken}`, 100), () => {
+    const accepted = opened.journal.append(textRecord(`r${from + taken}`, 100), () => {
       durable = true;
     });
     if (!accepted) return taken;
@@ -42,13 +42,13 @@ describe('a failed journal write', () => {
       let toldBeforeEnd = -1;
       for (let index = 0; index < 100 && fatal.length === 0; index++) {
         const { position } = journal;
-        journal.append(record('x', 100), () => told.push(position));
+        journal.append(textRecord('x', 100), () => told.push(position));
         at.simulation.step();
         if (fatal.length > 0) toldBeforeEnd = told.length;
       }
       if (fatal.length === 0) continue;
       ends++;
-      expect([journal.append(record('late'), () => {}), journal.refusing]).toEqual([false, 'stopped']);
+      expect([journal.append(textRecord('late'), () => {}), journal.refusing]).toEqual([false, 'stopped']);
       expect(
         journal.snapshot(
           () => () => undefined,
@@ -70,12 +70,12 @@ describe('a failed journal write', () => {
   it('closes the files of both active segments before the folder is unlocked', async () => {
     const at = begin(1, { latencyMsMin: 10, latencyMsMax: 20 });
     const disk = new WatchedDisk(at.host.disk);
-    const opened = await open(at, { segmentBytes: 1024, disk });
-    await opened.append(...labels(0, 6).map((label) => record(label, 100)));
+    const opened = await openTestJournal(at, { segmentBytes: 1024, disk });
+    await opened.append(...recordLabels(0, 6).map((label) => textRecord(label, 100)));
     // The next segment is ready. Two of these records go into the current one, and the others into the next.
     at.simulation.runFor(1000);
-    for (const label of labels(6, 10))
-      opened.journal.append(record(label, 100), () => expect.unreachable());
+    for (const label of recordLabels(6, 10))
+      opened.journal.append(textRecord(label, 100), () => expect.unreachable());
     disk.failing = { write: 'io' };
     await at.until(() => opened.fatal.length > 0, 'the write fails');
     await opened.close();
@@ -91,7 +91,7 @@ describe('a failed journal write', () => {
     });
     expect([disk.openFiles, disk.openAtRelease]).toEqual([0, 0]);
     disk.failing = {};
-    await (await open(at, { disk })).close();
+    await (await openTestJournal(at, { disk })).close();
   });
 
   it('aborts only the snapshot when it occurs in a snapshot file', async () => {
@@ -100,7 +100,9 @@ describe('a failed journal write', () => {
       const at = begin(seed, { writeFailureChance: 0.08 });
       const { opened } = await tryOpen(at, { segmentBytes: 65_536 });
       if (opened === undefined) continue;
-      const outcome = await opened.snapshot(...labels(0, 4).map((label) => record(label, 300_000)));
+      const outcome = await opened.snapshot(
+        ...recordLabels(0, 4).map((label) => textRecord(label, 300_000)),
+      );
       if (outcome.ok) continue;
       failures++;
       expect(outcome.failure.kind).toBe('io');
@@ -115,10 +117,13 @@ describe('a failed directory sync', () => {
   it('stops the journal when it follows the rename of a snapshot', async () => {
     const at = begin(1);
     const disk = new WatchedDisk(at.host.disk);
-    const opened = await open(at, { disk });
-    await opened.append(record('r0'));
+    const opened = await openTestJournal(at, { disk });
+    await opened.append(textRecord('r0'));
     disk.failing = { syncDirectory: 'io' };
-    expect(await opened.snapshot(record('chunk'))).toMatchObject({ ok: false, failure: { kind: 'io' } });
+    expect(await opened.snapshot(textRecord('chunk'))).toMatchObject({
+      ok: false,
+      failure: { kind: 'io' },
+    });
     expect([opened.fatal.length, opened.journal.refusing]).toEqual([1, 'stopped']);
     expect([opened.counted('fatal'), opened.counted('snapshot-failed')]).toEqual([1, 0]);
     await opened.close();
@@ -129,11 +134,11 @@ describe('a journal without free file descriptors', () => {
   it('refuses records while it cannot open a segment, and then recovers', async () => {
     const at = begin(1);
     const disk = new WatchedDisk(at.host.disk);
-    let opened = await open(at, { segmentBytes: 1024, disk });
+    let opened = await openTestJournal(at, { segmentBytes: 1024, disk });
     disk.failing = { open: 'too-many-open', syncDirectory: 'too-many-open' };
     const taken = await fill(at, opened, 0);
     expect([opened.journal.refusing, opened.fatal]).toEqual(['full', []]);
-    expect(await opened.snapshot(record('chunk'))).toMatchObject({
+    expect(await opened.snapshot(textRecord('chunk'))).toMatchObject({
       ok: false,
       failure: { kind: 'too-many-open' },
     });
@@ -145,23 +150,23 @@ describe('a journal without free file descriptors', () => {
     expect([disk.counts.write, opened.journal.refusing]).toEqual([write, 'full']);
     disk.failing = {};
     await at.until(() => opened.journal.refusing === undefined, 'it takes records again');
-    for (const label of labels(taken, taken + 10)) await opened.append(record(label, 100));
+    for (const label of recordLabels(taken, taken + 10)) await opened.append(textRecord(label, 100));
     await opened.close();
-    opened = await open(at);
-    expect(texts(opened.records)).toEqual(labels(0, taken + 10));
+    opened = await openTestJournal(at);
+    expect(recordTexts(opened.records)).toEqual(recordLabels(0, taken + 10));
     await opened.close();
   });
 
   it('delays a snapshot until its directory sync succeeds', async () => {
     const at = begin(1);
     const disk = new WatchedDisk(at.host.disk);
-    const opened = await open(at, { disk });
-    await opened.append(record('r0'));
+    const opened = await openTestJournal(at, { disk });
+    await opened.append(textRecord('r0'));
     disk.failing = { syncDirectory: 'too-many-open' };
     at.simulation.after(1000, () => {
       disk.failing = {};
     });
-    expect(await opened.snapshot(record('chunk'))).toMatchObject({ ok: true, position: 1 });
+    expect(await opened.snapshot(textRecord('chunk'))).toMatchObject({ ok: true, position: 1 });
     expect(opened.fatal).toEqual([]);
     await opened.close();
   });
@@ -171,10 +176,10 @@ describe('a journal on a slow disk', () => {
   it('completes a snapshot only after all earlier records are durable', async () => {
     for (let seed = 1; seed <= 100; seed++) {
       const at = begin(seed, { latencyMsMax: 100 });
-      const opened = await open(at, { segmentBytes: 65_536 });
+      const opened = await openTestJournal(at, { segmentBytes: 65_536 });
       let durable = 0;
       let durableThen = -1;
-      for (const label of labels(0, 5)) opened.journal.append(record(label), () => durable++);
+      for (const label of recordLabels(0, 5)) opened.journal.append(textRecord(label), () => durable++);
       opened.journal.snapshot(
         () => () => undefined,
         () => {
@@ -190,84 +195,87 @@ describe('a journal on a slow disk', () => {
 describe('a journal on a full disk', () => {
   it('uses up its preallocated space, refuses appends, and resumes when space is free', async () => {
     const at = begin(1);
-    let opened = await open(at, { segmentBytes: 1024 });
+    let opened = await openTestJournal(at, { segmentBytes: 1024 });
     // Eight records fit into a segment, so the next one has been preallocated by now.
-    await opened.append(...labels(0, 6).map((label) => record(label, 100)));
+    await opened.append(...recordLabels(0, 6).map((label) => textRecord(label, 100)));
     at.simulation.runFor(100);
     at.host.setDiskFull(true);
     expect(await fill(at, opened, 6)).toBe(2 + 8);
     expect(opened.journal.refusing).toBe('full');
     expect(opened.counted('full')).toBe(1);
     at.simulation.runFor(5000);
-    expect(opened.journal.append(record('refused', 100), () => {})).toBe(false);
+    expect(opened.journal.append(textRecord('refused', 100), () => {})).toBe(false);
     at.host.setDiskFull(false);
     await at.until(() => opened.journal.refusing === undefined, 'it notices that there is room');
     expect([opened.counted('full'), opened.counted('room')]).toEqual([1, 1]);
-    for (const label of labels(16, 40)) await opened.append(record(label, 100));
+    for (const label of recordLabels(16, 40)) await opened.append(textRecord(label, 100));
     await opened.close();
-    opened = await open(at);
-    expect(texts(opened.records)).toEqual(labels(0, 40));
+    opened = await openTestJournal(at);
+    expect(recordTexts(opened.records)).toEqual(recordLabels(0, 40));
     await opened.close();
   });
 
   it('recovers the intact records of a torn tail, without a quarantine file', async () => {
     const at = begin(1);
-    let opened = await open(at, { segmentBytes: 1024 });
-    for (const label of labels(0, 5)) await opened.append(record(label, 100));
+    let opened = await openTestJournal(at, { segmentBytes: 1024 });
+    for (const label of recordLabels(0, 5)) await opened.append(textRecord(label, 100));
     await opened.close();
-    const [segment = ''] = await names(at, '.segment');
+    const [segment = ''] = await listJournalFiles(at, '.segment');
     await damageFile(at, segment, 32 + 4 * 112 + 60, new Uint8Array([1, 2, 3]));
     at.host.setDiskFull(true);
-    opened = await open(at, { onDamage: 'truncate' });
-    expect(texts(opened.records)).toEqual(labels(0, 4));
-    expect(await names(at, 'damaged')).toEqual([]);
+    opened = await openTestJournal(at, { onDamage: 'truncate' });
+    expect(recordTexts(opened.records)).toEqual(recordLabels(0, 4));
+    expect(await listJournalFiles(at, 'damaged')).toEqual([]);
     at.host.setDiskFull(false);
     await at.until(() => opened.counted('room') === 1, 'there is room');
-    await opened.append(record('later'));
+    await opened.append(textRecord('later'));
     await opened.close();
-    opened = await open(at);
-    expect(texts(opened.records)).toEqual([...labels(0, 4), 'later']);
+    opened = await openTestJournal(at);
+    expect(recordTexts(opened.records)).toEqual([...recordLabels(0, 4), 'later']);
     await opened.close();
   });
 
   it('holds the records accepted for an unallocated segment, and refuses further ones', async () => {
     const at = begin(3);
-    let opened = await open(at, { segmentBytes: 1024 });
+    let opened = await openTestJournal(at, { segmentBytes: 1024 });
     at.host.setDiskFull(true);
     const told: string[] = [];
     // Eight records fit into the first segment. The lack of space for the next is not known yet.
-    for (const label of labels(0, 12)) {
-      expect(opened.journal.append(record(label, 100), () => told.push(label))).toBe(true);
+    for (const label of recordLabels(0, 12)) {
+      expect(opened.journal.append(textRecord(label, 100), () => told.push(label))).toBe(true);
     }
     at.simulation.runFor(1000);
-    expect(told).toEqual(labels(0, 8));
-    expect(opened.journal.append(record('refused'), () => expect.unreachable())).toBe(false);
+    expect(told).toEqual(recordLabels(0, 8));
+    expect(opened.journal.append(textRecord('refused'), () => expect.unreachable())).toBe(false);
     expect(opened.journal.refusing).toBe('full');
     at.host.setDiskFull(false);
     await at.until(() => told.length === 12, 'what was held is durable');
-    expect(told).toEqual(labels(0, 12));
+    expect(told).toEqual(recordLabels(0, 12));
     await opened.close();
-    opened = await open(at);
-    expect(texts(opened.records)).toEqual(labels(0, 12));
+    opened = await openTestJournal(at);
+    expect(recordTexts(opened.records)).toEqual(recordLabels(0, 12));
     await opened.close();
   });
 
   it('opens, replays and closes on a full disk, and fails a snapshot cleanly', async () => {
     const at = begin(2);
-    let opened = await open(at, { segmentBytes: 1024 });
-    for (const label of labels(0, 30)) await opened.append(record(label, 100));
+    let opened = await openTestJournal(at, { segmentBytes: 1024 });
+    for (const label of recordLabels(0, 30)) await opened.append(textRecord(label, 100));
     await opened.close();
     at.host.setDiskFull(true);
-    opened = await open(at, { segmentBytes: 1024 });
-    expect(texts(opened.records)).toEqual(labels(0, 30));
+    opened = await openTestJournal(at, { segmentBytes: 1024 });
+    expect(recordTexts(opened.records)).toEqual(recordLabels(0, 30));
     expect(await fill(at, opened, 30)).toBe(0);
-    expect(await opened.snapshot(record('chunk'))).toMatchObject({ ok: false, failure: { kind: 'full' } });
+    expect(await opened.snapshot(textRecord('chunk'))).toMatchObject({
+      ok: false,
+      failure: { kind: 'full' },
+    });
     // With an empty queue, `close` does not wait for disk space.
     await opened.close();
     at.host.setDiskFull(false);
-    opened = await open(at, { segmentBytes: 1024 });
-    expect(texts(opened.records)).toEqual(labels(0, 30));
-    await opened.append(record('r30'));
+    opened = await openTestJournal(at, { segmentBytes: 1024 });
+    expect(recordTexts(opened.records)).toEqual(recordLabels(0, 30));
+    await opened.append(textRecord('r30'));
     await opened.close();
   });
 });

@@ -1,30 +1,35 @@
 import { describe, expect, it } from 'vitest';
 import { calm, createSimulation } from '../../verification/simulator/index.ts';
-import { type SimulatedStage, simulated } from './testing/simulated.ts';
+import { type SimulatedFixture, simulatedFixture } from './testing/simulated.ts';
 import {
   damageFile,
-  labels,
-  names,
+  expectDiskSuccess,
+  listJournalFiles,
   type OpenedJournal,
-  open,
-  record,
-  succeed,
-  texts,
+  openTestJournal,
+  recordLabels,
+  recordTexts,
+  textRecord,
   withFile,
 } from './testing/stage.ts';
-import { Subject } from './testing/subject.ts';
+import { JournalUnderTest } from './testing/subject.ts';
 import { WatchedDisk } from './testing/watched-disk.ts';
 
 const blockBytes = 4096;
 const segmentBytes = 8 * blockBytes;
 
 /** Appends sequentially until the disk is full, and returns the number of accepted records. */
-async function fill(at: SimulatedStage, opened: OpenedJournal, bytes = 4000, pauseMs = 5): Promise<number> {
+async function fill(
+  at: SimulatedFixture,
+  opened: OpenedJournal,
+  bytes = 4000,
+  pauseMs = 5,
+): Promise<number> {
   let taken = 0;
   for (;;) {
     let durable = false;
     const label = `r${opened.journal.position}`;
-    if (opened.journal.append(record(label, bytes), () => (durable = true))) {
+    if (opened.journal.append(textRecord(label, bytes), () => (durable = true))) {
       taken++;
       await at.until(() => durable, 'it is durable');
       // The pause keeps a record from being assigned to a segment whose allocation is about to fail.
@@ -39,39 +44,39 @@ async function fill(at: SimulatedStage, opened: OpenedJournal, bytes = 4000, pau
 
 /** Reopens the journal, and checks the snapshot's chunks and the records after it. */
 async function expectKept(
-  at: SimulatedStage,
+  at: SimulatedFixture,
   chunks: readonly string[],
   records: readonly string[],
-  options: Parameters<typeof open>[1] = { segmentBytes },
+  options: Parameters<typeof openTestJournal>[1] = { segmentBytes },
 ): Promise<void> {
-  const opened = await open(at, options);
-  expect([texts(opened.chunks), texts(opened.records)]).toEqual([chunks, records]);
+  const opened = await openTestJournal(at, options);
+  expect([recordTexts(opened.chunks), recordTexts(opened.records)]).toEqual([chunks, records]);
   await opened.close();
 }
 
-function takesRecords(at: SimulatedStage, { journal }: OpenedJournal): Promise<void> {
+function takesRecords(at: SimulatedFixture, { journal }: OpenedJournal): Promise<void> {
   return at.until(() => journal.refusing === undefined, 'it takes records again');
 }
 
 describe('a journal on a nearly full disk', () => {
   it('releases a partly allocated segment, so that a snapshot can free space', async () => {
-    const at = simulated(1, { roomBytes: 3 * segmentBytes + 4 * blockBytes });
-    const opened = await open(at, { segmentBytes });
+    const at = simulatedFixture(1, { roomBytes: 3 * segmentBytes + 4 * blockBytes });
+    const opened = await openTestJournal(at, { segmentBytes });
     for (let round = 0; round < 5; round++) {
       expect(await fill(at, opened)).toBeGreaterThan(0);
       at.simulation.runFor(1000);
-      expect(await opened.snapshot(record('chunk', 5000))).toMatchObject({ ok: true });
+      expect(await opened.snapshot(textRecord('chunk', 5000))).toMatchObject({ ok: true });
       await takesRecords(at, opened);
     }
-    await opened.append(record('later'));
+    await opened.append(textRecord('later'));
     await opened.close();
     await expectKept(at, ['chunk'], ['later']);
   });
 
   it('retries preallocation with a growing backoff', async () => {
-    const at = simulated(1, { roomBytes: segmentBytes + 4 * blockBytes });
+    const at = simulatedFixture(1, { roomBytes: segmentBytes + 4 * blockBytes });
     const disk = new WatchedDisk(at.host.disk);
-    const opened = await open(at, { segmentBytes, disk });
+    const opened = await openTestJournal(at, { segmentBytes, disk });
     await fill(at, opened);
     const { write } = disk.counts;
     at.simulation.runFor(60_000);
@@ -86,11 +91,11 @@ describe('a journal on a nearly full disk', () => {
     const roomBytes = 2 * large + 900 * blockBytes;
     // The start times vary, so that some coincide with a preallocation attempt.
     for (let moment = 0; moment < 20; moment++) {
-      const at = simulated(1, { roomBytes, latencyMsMin: 300, latencyMsMax: 400 });
-      const opened = await open(at, { segmentBytes: large });
+      const at = simulatedFixture(1, { roomBytes, latencyMsMin: 300, latencyMsMax: 400 });
+      const opened = await openTestJournal(at, { segmentBytes: large });
       await fill(at, opened, 800_000, 4000);
       at.simulation.runFor(300 * moment);
-      const chunks = labels(0, 12).map((label) => record(label, 250_000));
+      const chunks = recordLabels(0, 12).map((label) => textRecord(label, 250_000));
       expect(await opened.snapshot(...chunks), `moment ${moment}`).toMatchObject({ ok: true });
       await takesRecords(at, opened);
       await opened.close();
@@ -98,28 +103,30 @@ describe('a journal on a nearly full disk', () => {
   });
 
   it('reclaims a last segment covered by a snapshot when it opens on a full disk', async () => {
-    const at = simulated(1, { roomBytes: 2 * segmentBytes });
-    let opened = await open(at, { segmentBytes });
-    await opened.append(record('r0'));
-    expect(await opened.snapshot(record('all'))).toMatchObject({ ok: true });
+    const at = simulatedFixture(1, { roomBytes: 2 * segmentBytes });
+    let opened = await openTestJournal(at, { segmentBytes });
+    await opened.append(textRecord('r0'));
+    expect(await opened.snapshot(textRecord('all'))).toMatchObject({ ok: true });
     await opened.close();
     await withFile(at, '../other', (file) =>
-      succeed<void>(at, (done) => file.write(0, new Uint8Array(2 * blockBytes), done)),
+      expectDiskSuccess<void>(at, (done) => file.write(0, new Uint8Array(2 * blockBytes), done)),
     );
-    opened = await open(at, { segmentBytes });
+    opened = await openTestJournal(at, { segmentBytes });
     expect(opened.counted('full')).toBe(1);
     await at.until(() => opened.counted('room') === 1, 'there is room');
-    await opened.append(record('r1'));
+    await opened.append(textRecord('r1'));
     await opened.close();
     await expectKept(at, ['all'], ['r1']);
   });
 
   it('reclaims the last segment once a snapshot covers it', async () => {
-    const at = simulated(1, { roomBytes: segmentBytes + 4 * blockBytes });
-    let opened = await open(at, { segmentBytes });
+    const at = simulatedFixture(1, { roomBytes: segmentBytes + 4 * blockBytes });
+    let opened = await openTestJournal(at, { segmentBytes });
     for (let round = 0; round < 3; round++) {
       await fill(at, opened);
-      expect(await opened.snapshot(record(`to ${opened.journal.position}`))).toMatchObject({ ok: true });
+      expect(await opened.snapshot(textRecord(`to ${opened.journal.position}`))).toMatchObject({
+        ok: true,
+      });
       await takesRecords(at, opened);
     }
     const taken = await fill(at, opened);
@@ -127,73 +134,74 @@ describe('a journal on a nearly full disk', () => {
     const { position } = opened.journal;
     await opened.close();
     // The same holds when the journal is opened on the full disk.
-    opened = await open(at, { segmentBytes });
-    expect(texts(opened.chunks)).toEqual([`to ${position - taken}`]);
-    expect(texts(opened.records)).toEqual(labels(position - taken, position));
+    opened = await openTestJournal(at, { segmentBytes });
+    expect(recordTexts(opened.chunks)).toEqual([`to ${position - taken}`]);
+    expect(recordTexts(opened.records)).toEqual(recordLabels(position - taken, position));
     expect(await fill(at, opened)).toBe(0);
-    await opened.snapshot(record('all'));
+    await opened.snapshot(textRecord('all'));
     await takesRecords(at, opened);
-    await opened.append(record('later'));
+    await opened.append(textRecord('later'));
     await opened.close();
     await expectKept(at, ['all'], ['later']);
   });
 
   it('keeps the last segment while an older snapshot needs it', async () => {
-    const at = simulated(1, { roomBytes: segmentBytes + 4 * blockBytes });
-    const opened = await open(at, { segmentBytes, olderSnapshots: 1 });
-    await opened.append(record('r0', 4000));
-    expect(await opened.snapshot(record('first'))).toMatchObject({ ok: true });
+    const at = simulatedFixture(1, { roomBytes: segmentBytes + 4 * blockBytes });
+    const opened = await openTestJournal(at, { segmentBytes, olderSnapshots: 1 });
+    await opened.append(textRecord('r0', 4000));
+    expect(await opened.snapshot(textRecord('first'))).toMatchObject({ ok: true });
     const taken = 1 + (await fill(at, opened));
-    expect(await opened.snapshot(record('all'))).toMatchObject({ ok: true });
+    expect(await opened.snapshot(textRecord('all'))).toMatchObject({ ok: true });
     at.simulation.runFor(10_000);
     expect(opened.journal.refusing).toBe('full');
     await opened.close();
     await damageFile(at, '0000000000000008.snapshot', 40);
-    await expectKept(at, ['first'], labels(1, taken), { segmentBytes, olderSnapshots: 1 });
+    await expectKept(at, ['first'], recordLabels(1, taken), { segmentBytes, olderSnapshots: 1 });
   });
 
   it('shrinks a segment to the records already assigned to it', async () => {
-    const at = simulated(1, { roomBytes: 2 * segmentBytes - blockBytes });
-    const opened = await open(at, { segmentBytes });
+    const at = simulatedFixture(1, { roomBytes: 2 * segmentBytes - blockBytes });
+    const opened = await openTestJournal(at, { segmentBytes });
     let durable = 0;
     // Eight records fit into the first segment. The lack of space for the next is not known yet.
-    for (const label of labels(0, 10)) opened.journal.append(record(label, 4000), () => durable++);
+    for (const label of recordLabels(0, 10))
+      opened.journal.append(textRecord(label, 4000), () => durable++);
     await at.until(() => durable === 10, 'all are durable');
     expect(await fill(at, opened)).toBe(0);
     await at.until(() => opened.counted('full') === 1, 'there is no room for another');
-    expect(await opened.snapshot(record('all'))).toMatchObject({ ok: true });
+    expect(await opened.snapshot(textRecord('all'))).toMatchObject({ ok: true });
     await takesRecords(at, opened);
-    await opened.append(record('later'));
+    await opened.append(textRecord('later'));
     await opened.close();
     await expectKept(at, ['all'], ['later']);
   });
 
   it('resumes appends after a snapshot that waited for a shrunken segment', async () => {
-    const at = simulated(1, { roomBytes: 2 * segmentBytes - blockBytes });
-    const opened = await open(at, { segmentBytes });
-    for (const label of labels(0, 10)) opened.journal.append(record(label, 4000), () => {});
-    expect(await opened.snapshot(record('all'))).toMatchObject({ ok: true, position: 10 });
-    const accepted = (): boolean => opened.journal.append(record('later', 4000), () => {});
+    const at = simulatedFixture(1, { roomBytes: 2 * segmentBytes - blockBytes });
+    const opened = await openTestJournal(at, { segmentBytes });
+    for (const label of recordLabels(0, 10)) opened.journal.append(textRecord(label, 4000), () => {});
+    expect(await opened.snapshot(textRecord('all'))).toMatchObject({ ok: true, position: 10 });
+    const accepted = (): boolean => opened.journal.append(textRecord('later', 4000), () => {});
     await at.until(accepted, 'it takes records again');
     await opened.close();
   });
 
   it('aborts a snapshot instead of deadlocking with records that need its space', async () => {
     const large = 6 * 1024 * 1024;
-    const at = simulated(1, { roomBytes: 2 * large + 16 * blockBytes });
-    const opened = await open(at, { segmentBytes: large });
+    const at = simulatedFixture(1, { roomBytes: 2 * large + 16 * blockBytes });
+    const opened = await openTestJournal(at, { segmentBytes: large });
     let durable = 0;
     let taken = 0;
     // These records fill two segments, of which the second is still being created.
-    while (taken < 190) if (opened.journal.append(record('r', 65_536), () => durable++)) taken++;
-    expect(await opened.snapshot(record('chunk', 200_000))).toMatchObject({
+    while (taken < 190) if (opened.journal.append(textRecord('r', 65_536), () => durable++)) taken++;
+    expect(await opened.snapshot(textRecord('chunk', 200_000))).toMatchObject({
       ok: false,
       failure: { kind: 'full', message: 'Records before the snapshot wait for disk space.' },
     });
-    expect(await names(at, '.snapshot')).toEqual([]);
+    expect(await listJournalFiles(at, '.snapshot')).toEqual([]);
     await at.until(() => durable === taken, 'all are durable');
     expect(opened.counted('full')).toBe(1);
-    expect(await opened.snapshot(record('chunk', 20_000))).toMatchObject({ ok: true });
+    expect(await opened.snapshot(textRecord('chunk', 20_000))).toMatchObject({ ok: true });
     await opened.close();
   });
 
@@ -206,7 +214,7 @@ describe('a journal on a nearly full disk', () => {
       const simulation = createSimulation({ seed, profile });
       const { prng } = simulation;
       let lengthMax = 250;
-      const subject: Subject = new Subject({
+      const subject: JournalUnderTest = new JournalUnderTest({
         simulation,
         segmentBytes,
         olderSnapshots: seed % 3 === 0 ? 1 : 0,

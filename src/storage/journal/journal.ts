@@ -7,7 +7,13 @@ import type { RecoveredState } from './recovery/recover.ts';
 import type { Segment } from './segment.ts';
 import { SegmentPreallocator } from './segment-preallocator.ts';
 import { type SnapshotSource, writeSnapshot } from './snapshot-writer.ts';
-import { attempt, awaitDiskOperation, type DiskSteps, run, StepFailure } from './steps.ts';
+import {
+  awaitDiskOperation,
+  type DiskSteps,
+  runDiskSteps,
+  StepFailure,
+  tryDiskOperation,
+} from './steps.ts';
 import { frameBytes } from './wire.ts';
 
 export type Refusal = 'full' | 'busy' | 'stopped';
@@ -166,7 +172,7 @@ export class OpenedJournal implements Journal {
     const next = source(position);
     // The snapshot may free the space that the preallocator lacks.
     this.#preallocator.yields = true;
-    run(this.#makeSnapshot(position, next), (outcome) => {
+    runDiskSteps(this.#makeSnapshot(position, next), (outcome) => {
       this.#snapshotInProgress = false;
       this.#preallocator.yields = false;
       if (outcome.ok) {
@@ -187,7 +193,7 @@ export class OpenedJournal implements Journal {
   close(done: () => void): void {
     this.#stopped = true;
     this.#refusing = 'stopped';
-    run(this.#closing(), done);
+    runDiskSteps(this.#closing(), done);
   }
 
   #placeFor(bytes: number): Segment | Refusal {
@@ -251,7 +257,7 @@ export class OpenedJournal implements Journal {
   *#syncDirectory(): DiskSteps<void> {
     const { disk, folder, clock } = this.#opened;
     for (;;) {
-      const synced = yield* attempt<void>((done) => disk.syncDirectory(folder, done));
+      const synced = yield* tryDiskOperation<void>((done) => disk.syncDirectory(folder, done));
       if (synced.ok) return;
       const { failure } = synced;
       if (failure.kind !== 'too-many-open') this.#fail(failure);

@@ -20,7 +20,7 @@ export function quarantineFileName(name: string, turn: number): string {
   return `${name}.damaged-${turn}`;
 }
 
-export interface Listing {
+export interface JournalFileListing {
   /** Numbers, in order. */
   readonly segments: readonly number[];
   /** Positions, in order. */
@@ -32,7 +32,7 @@ export interface Listing {
 }
 
 /** Parses the file names of a folder. Unknown names are ignored. */
-export function readNames(names: readonly string[]): Listing {
+export function parseJournalFileNames(names: readonly string[]): JournalFileListing {
   const segments: number[] = [];
   const snapshots: number[] = [];
   const temporaries: string[] = [];
@@ -55,7 +55,7 @@ export function readNames(names: readonly string[]): Listing {
 }
 
 /** Returns the number of the next damage incident, and the quarantine files that are too old to keep. */
-export function nextDamageIncident(asides: Listing['asides']): {
+export function nextDamageIncident(asides: JournalFileListing['asides']): {
   readonly turn: number;
   readonly tooOld: string[];
 } {

@@ -6,8 +6,14 @@ import type { JournalEvent } from './events.ts';
 import { type Journal, OpenedJournal } from './journal.ts';
 import { limits } from './limits.ts';
 import { lockName } from './names.ts';
-import { type RecoveredState, type Replay, recover } from './recovery/recover.ts';
-import { attempt, awaitDiskOperation, type DiskSteps, run, StepFailure } from './steps.ts';
+import { type RecoveredState, type Replay, recoverJournal } from './recovery/recover.ts';
+import {
+  awaitDiskOperation,
+  type DiskSteps,
+  runDiskSteps,
+  StepFailure,
+  tryDiskOperation,
+} from './steps.ts';
 
 export interface JournalOptions {
   readonly disk: Disk;
@@ -59,7 +65,7 @@ export function openJournal(
   const { segmentBytes = limits.segmentBytes } = options;
   const isPossible = segmentBytes >= limits.segmentBytesMin && segmentBytes <= limits.segmentBytesMax;
   assert(Number.isInteger(segmentBytes) && isPossible, 'a segment has a possible size');
-  run(opening(options, replay), (outcome) => {
+  runDiskSteps(opening(options, replay), (outcome) => {
     if (outcome.ok) done(outcome.value);
     else done({ ok: false, failure: diskFailed(options.folder, outcome.failure) });
   });
@@ -68,18 +74,18 @@ export function openJournal(
 function* opening(options: JournalOptions, replay: Replay): DiskSteps<OpenOutcome> {
   const { disk, folder } = options;
   yield* makeFolder(disk, folder);
-  const locked = yield* attempt<DiskLock>((done) => disk.lock(`${folder}/${lockName}`, done));
+  const locked = yield* tryDiskOperation<DiskLock>((done) => disk.lock(`${folder}/${lockName}`, done));
   if (!locked.ok && locked.failure.kind === 'in-use') return { ok: false, failure: inUse(folder) };
   if (!locked.ok) throw new StepFailure(locked.failure);
   const lock = locked.value;
   try {
     const report = (damage: Damage): void => options.observe?.({ type: 'damage', damage });
-    const recovery = yield* recover({ ...options, report }, replay);
+    const recovery = yield* recoverJournal({ ...options, report }, replay);
     if (recovery.kind === 'recovered') return yield* openAfter(options, lock, recovery);
     yield* awaitDiskOperation<void>((done) => lock.release(done));
     return { ok: false, failure: recovery };
   } catch (error) {
-    yield* attempt<void>((done) => lock.release(done));
+    yield* tryDiskOperation<void>((done) => lock.release(done));
     throw error;
   }
 }
@@ -95,11 +101,11 @@ function* openAfter(options: JournalOptions, lock: DiskLock, past: RecoveredStat
 
 /** Creates the folder and its parents durably. Some may exist without being durable, after a crash. */
 function* makeFolder(disk: Disk, folder: string): DiskSteps<void> {
-  const listed = yield* attempt<readonly string[]>((done) => disk.list(folder, done));
+  const listed = yield* tryDiskOperation<readonly string[]>((done) => disk.list(folder, done));
   if (!listed.ok) yield* awaitDiskOperation<void>((done) => disk.makeDirectory(folder, done));
   for (let child = folder; dirname(child) !== child; child = dirname(child)) {
     const parent = dirname(child);
-    const synced = yield* attempt<void>((done) => disk.syncDirectory(parent, done));
+    const synced = yield* tryDiskOperation<void>((done) => disk.syncDirectory(parent, done));
     // A folder that this process may not even read contains nothing that it created.
     if (!synced.ok && synced.failure.kind !== 'denied') throw new StepFailure(synced.failure);
   }

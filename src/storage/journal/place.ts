@@ -1,5 +1,5 @@
 import type { Disk, DiskFile } from '../../foundation/host/index.ts';
-import { attempt, awaitDiskOperation, type DiskSteps } from './steps.ts';
+import { awaitDiskOperation, type DiskSteps, tryDiskOperation } from './steps.ts';
 
 /** Where a journal's files are. */
 export interface JournalLocation {
@@ -20,6 +20,6 @@ export function* withFile<T>(
   try {
     return yield* use(file);
   } finally {
-    yield* attempt<void>((done) => file.close(done));
+    yield* tryDiskOperation<void>((done) => file.close(done));
   }
 }

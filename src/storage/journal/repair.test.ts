@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { simulated as begin, type SimulatedStage as Story } from './testing/simulated.ts';
-import { damageFile, labels, open, record, texts, tryOpen } from './testing/stage.ts';
+import { simulatedFixture as begin, type SimulatedFixture as Story } from './testing/simulated.ts';
+import {
+  damageFile,
+  openTestJournal,
+  recordLabels,
+  recordTexts,
+  textRecord,
+  tryOpen,
+} from './testing/stage.ts';
 
 function powerCycle({ host }: Story): void {
   host.crash('power');
@@ -16,8 +23,8 @@ const damages = {
 
 async function damaged(seed: number, damage: keyof typeof damages): Promise<Story> {
   const at = begin(seed);
-  const opened = await open(at, { segmentBytes: 1000 });
-  for (const label of labels(0, 24)) await opened.append(record(label, 100));
+  const opened = await openTestJournal(at, { segmentBytes: 1000 });
+  for (const label of recordLabels(0, 24)) await opened.append(textRecord(label, 100));
   await opened.close();
   const { segment, offset } = damages[damage];
   await damageFile(at, `000000000000000${segment}.segment`, offset);
@@ -26,18 +33,18 @@ async function damaged(seed: number, damage: keyof typeof damages): Promise<Stor
 }
 
 describe.each(Object.keys(damages) as (keyof typeof damages)[])('the repair of %s', (damage) => {
-  const left = labels(0, damages[damage].left);
+  const left = recordLabels(0, damages[damage].left);
 
   it('the repair is durable as soon as the journal is open', async () => {
     for (let seed = 1; seed <= 10; seed++) {
       const at = await damaged(seed, damage);
-      const opened = await open(at, { onDamage: 'truncate' });
-      expect(texts(opened.records)).toEqual(left);
+      const opened = await openTestJournal(at, { onDamage: 'truncate' });
+      expect(recordTexts(opened.records)).toEqual(left);
       expect(opened.outcome.recovered.damage.length).toBe(1);
       powerCycle(at);
       const { outcome, opened: again } = await tryOpen(at, { onDamage: 'stop' });
       expect(outcome, `seed ${seed}`).toMatchObject({ ok: true, recovered: { damage: [] } });
-      expect(texts(again?.records ?? [])).toEqual(left);
+      expect(recordTexts(again?.records ?? [])).toEqual(left);
     }
   });
 
@@ -56,13 +63,13 @@ describe.each(Object.keys(damages) as (keyof typeof damages)[])('the repair of %
       };
       await tryOpen({ ...at, until }, { onDamage: 'truncate', observe }).catch(() => {});
       powerCycle(at);
-      const opened = await open(at, { onDamage: 'truncate', observe });
-      expect(texts(opened.records), `event ${moment}`).toEqual(left);
+      const opened = await openTestJournal(at, { onDamage: 'truncate', observe });
+      expect(recordTexts(opened.records), `event ${moment}`).toEqual(left);
       expect(reports, `event ${moment}`).toBeGreaterThan(0);
-      await opened.append(record('next'));
+      await opened.append(textRecord('next'));
       powerCycle(at);
-      const last = await open(at, { onDamage: 'stop' });
-      expect(texts(last.records), `event ${moment}`).toEqual([...left, 'next']);
+      const last = await openTestJournal(at, { onDamage: 'stop' });
+      expect(recordTexts(last.records), `event ${moment}`).toEqual([...left, 'next']);
       if (ended) break;
     }
   });

@@ -1,6 +1,6 @@
 import { segmentName, snapshotName } from './names.ts';
 import type { JournalLocation } from './place.ts';
-import { attempt, type DiskSteps } from './steps.ts';
+import { type DiskSteps, tryDiskOperation } from './steps.ts';
 
 /** A segment, and the sequence number of its first record. */
 export interface SegmentStart {
@@ -53,14 +53,14 @@ export class SegmentIndex {
       (this.#segments[index + 1]?.first ?? this.#end) <= oldest;
     for (const segment of this.#segments.filter(isDone)) {
       const path = `${folder}/${segmentName(segment.number)}`;
-      const removed = yield* attempt<void>((done) => disk.remove(path, done));
+      const removed = yield* tryDiskOperation<void>((done) => disk.remove(path, done));
       if (removed.ok) this.#segments = this.#segments.filter((each) => each !== segment);
     }
     // A snapshot at position 0 is the base of the records from 0 on, and is kept as long as they are.
     const isBeginning = (position: number): boolean => position === 0 && this.#segments[0]?.first === 0;
     for (const position of this.#snapshots.filter((each) => each < oldest && !isBeginning(each))) {
       const path = `${folder}/${snapshotName(position)}`;
-      const removed = yield* attempt<void>((done) => disk.remove(path, done));
+      const removed = yield* tryDiskOperation<void>((done) => disk.remove(path, done));
       if (removed.ok) this.#snapshots = this.#snapshots.filter((each) => each !== position);
     }
   }

@@ -4,9 +4,9 @@ import type { JournalEvent } from './events.ts';
 import { limits } from './limits.ts';
 import type { JournalLocation } from './place.ts';
 import { Segment } from './segment.ts';
-import { type DiskSteps, run } from './steps.ts';
+import { type DiskSteps, runDiskSteps } from './steps.ts';
 
-export interface SupplyOptions extends JournalLocation {
+export interface PreallocatorOptions extends JournalLocation {
   readonly clock: Clock;
   readonly segmentBytes: number;
   /** Number of the first segment to create. */
@@ -19,7 +19,7 @@ export interface SupplyOptions extends JournalLocation {
 
 /** Creates the next segment before it is needed. */
 export class SegmentPreallocator {
-  readonly #options: SupplyOptions;
+  readonly #options: PreallocatorOptions;
   #nextNumber: number;
   /** The next segment, which is ready or being created. */
   #next: Segment | undefined;
@@ -36,7 +36,7 @@ export class SegmentPreallocator {
   #stopped = false;
   #settled: (() => void)[] = [];
 
-  constructor(options: SupplyOptions) {
+  constructor(options: PreallocatorOptions) {
     this.#options = options;
     this.#nextNumber = options.nextNumber;
   }
@@ -111,7 +111,7 @@ export class SegmentPreallocator {
   #make(segment: Segment): void {
     this.#making = segment;
     this.#isInProgress = true;
-    run(segment.make(this.#options), (outcome) => {
+    runDiskSteps(segment.make(this.#options), (outcome) => {
       this.#isInProgress = false;
       if (outcome.ok) this.#made(segment);
       else if (outcome.failure.kind === 'full' && segment.shrink()) this.#shrink(segment);

@@ -2,8 +2,8 @@ import type { DiskFile } from '../../foundation/host/index.ts';
 import { must } from '../../foundation/std/index.ts';
 import { segmentName } from './names.ts';
 import type { JournalLocation } from './place.ts';
-import { attempt, awaitDiskOperation, type DiskSteps, StepFailure } from './steps.ts';
-import { blockBytes, zeros } from './wire.ts';
+import { awaitDiskOperation, type DiskSteps, StepFailure, tryDiskOperation } from './steps.ts';
+import { blockBytes, zeroBytes } from './wire.ts';
 
 /**
  * A zero-filled file that records overwrite. Its blocks are allocated, so a write needs no new space and
@@ -85,13 +85,13 @@ export class Segment {
   *close(): DiskSteps<void> {
     const file = this.#file;
     this.#file = undefined;
-    if (file !== undefined) yield* attempt<void>((done) => file.close(done));
+    if (file !== undefined) yield* tryDiskOperation<void>((done) => file.close(done));
   }
 
   *#fill(file: DiskFile, toBytes: number): DiskSteps<void> {
     while (this.#filledBytes < toBytes) {
       const position = this.#filledBytes;
-      const part = zeros.subarray(0, toBytes - position);
+      const part = zeroBytes.subarray(0, toBytes - position);
       yield* awaitDiskOperation<void>((done) => file.write(position, part, done));
       this.#filledBytes += part.byteLength;
     }
@@ -99,6 +99,6 @@ export class Segment {
 
   *#releaseSpace(file: DiskFile): DiskSteps<void> {
     this.#filledBytes = this.#sizeBytes;
-    yield* attempt<void>((done) => file.truncate(this.#filledBytes, done));
+    yield* tryDiskOperation<void>((done) => file.truncate(this.#filledBytes, done));
   }
 }

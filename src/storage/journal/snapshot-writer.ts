@@ -3,7 +3,7 @@ import { assert } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 import { snapshotName, temporaryName } from './names.ts';
 import type { JournalLocation } from './place.ts';
-import { attempt, awaitDiskOperation, type DiskSteps, StepFailure } from './steps.ts';
+import { awaitDiskOperation, type DiskSteps, StepFailure, tryDiskOperation } from './steps.ts';
 import { blockBytes, frameBytes, writeBlock, writeFrame } from './wire.ts';
 
 /**
@@ -45,8 +45,8 @@ export function* writeSnapshot(plan: SnapshotPlan): DiskSteps<number> {
     );
     return bytes;
   } catch (error) {
-    yield* attempt<void>((done) => file.close(done));
-    yield* attempt<void>((done) => disk.remove(temporary, done));
+    yield* tryDiskOperation<void>((done) => file.close(done));
+    yield* tryDiskOperation<void>((done) => disk.remove(temporary, done));
     throw error;
   }
 }

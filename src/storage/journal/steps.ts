@@ -22,13 +22,13 @@ export class StepFailure extends Error {
 
 /** Waits for a disk operation. A failure is thrown into the calling generator. */
 export function* awaitDiskOperation<T>(operation: (done: Done<T>) => void): DiskSteps<T> {
-  const outcome = yield* attempt(operation);
+  const outcome = yield* tryDiskOperation(operation);
   if (outcome.ok) return outcome.value;
   throw new StepFailure(outcome.failure);
 }
 
 /** Waits for an operation that may fail. */
-export function* attempt<T>(operation: (done: Done<T>) => void): DiskSteps<DiskOutcome<T>> {
+export function* tryDiskOperation<T>(operation: (done: Done<T>) => void): DiskSteps<DiskOutcome<T>> {
   return (yield operation as Operation) as DiskOutcome<T>;
 }
 
@@ -36,7 +36,7 @@ export function* attempt<T>(operation: (done: Done<T>) => void): DiskSteps<DiskO
  * Runs a generator of disk operations to its end. Any exception other than a failed operation is a bug, and
  * is rethrown.
  */
-export function run<T>(steps: DiskSteps<T>, done: Done<T>): void {
+export function runDiskSteps<T>(steps: DiskSteps<T>, done: Done<T>): void {
   const advance = (outcome: DiskOutcome<unknown> | undefined): void => {
     let result: IteratorResult<Operation, T>;
     try {

@@ -1,8 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../foundation/std/index.ts';
 import { createSimulation } from '../../verification/simulator/index.ts';
-import { damageFile, type JournalStage, open, readAll, record, succeed, texts } from './testing/stage.ts';
-import { containsLaterWrite, readBlock, viewOf, writeBlock, writeFrame } from './wire.ts';
+import {
+  damageFile,
+  expectDiskSuccess,
+  type JournalFixture,
+  openTestJournal,
+  readAll,
+  recordTexts,
+  textRecord,
+} from './testing/stage.ts';
+import { containsLaterWrite, dataViewOf, readBlock, writeBlock, writeFrame } from './wire.ts';
 
 // Existing journals have these bytes. A format change must raise the version, and keep reading this one.
 const segment = [
@@ -33,7 +41,7 @@ function bytesOf(lines: readonly string[]): Uint8Array {
   return new Uint8Array(Buffer.from(lines.join('').replaceAll(' ', ''), 'hex'));
 }
 
-function stage(): JournalStage {
+function stage(): JournalFixture {
   const simulation = createSimulation({ seed: 1 });
   return {
     host: simulation.host('a'),
@@ -48,11 +56,11 @@ function stage(): JournalStage {
 describe('journal files', () => {
   it('writes segments and snapshots in exactly the version 1 format', async () => {
     const at = stage();
-    const opened = await open(at, { segmentBytes: 256, olderSnapshots: 1 });
-    await opened.append(record('one'));
-    await opened.append(record('two'));
-    await opened.append(record('three'), record('four'));
-    await opened.snapshot(record('chunk'), record('other'));
+    const opened = await openTestJournal(at, { segmentBytes: 256, olderSnapshots: 1 });
+    await opened.append(textRecord('one'));
+    await opened.append(textRecord('two'));
+    await opened.append(textRecord('three'), textRecord('four'));
+    await opened.snapshot(textRecord('chunk'), textRecord('other'));
     await opened.close();
     const written = await readAll(at, segmentName);
     const used = bytesOf(segment).byteLength;
@@ -67,14 +75,14 @@ describe('journal files', () => {
 
   it('reads segments and snapshots in the version 1 format', async () => {
     const at = stage();
-    await succeed<void>(at, (done) => at.host.disk.makeDirectory('/data/journal', done));
+    await expectDiskSuccess<void>(at, (done) => at.host.disk.makeDirectory('/data/journal', done));
     await damageFile(at, segmentName, 0, bytesOf(segment));
-    let opened = await open(at);
-    expect(texts(opened.records)).toEqual(['one', 'two', 'three', 'four']);
+    let opened = await openTestJournal(at);
+    expect(recordTexts(opened.records)).toEqual(['one', 'two', 'three', 'four']);
     await opened.close();
     await damageFile(at, snapshotName, 0, bytesOf(snapshot));
-    opened = await open(at);
-    expect([texts(opened.chunks), texts(opened.records)]).toEqual([['chunk', 'other'], []]);
+    opened = await openTestJournal(at);
+    expect([recordTexts(opened.chunks), recordTexts(opened.records)]).toEqual([['chunk', 'other'], []]);
     await opened.close();
   });
 });
@@ -83,7 +91,7 @@ describe('readBlock', () => {
   it('distinguishes valid, zeroed, mismatched, truncated and corrupt blocks', () => {
     const bytes = new Uint8Array(32);
     expect(readBlock(bytes, 'HFsegmnt')).toEqual({ kind: 'zeros' });
-    writeBlock(viewOf(bytes), 'HFsegmnt', 2 ** 53 - 1, 7);
+    writeBlock(dataViewOf(bytes), 'HFsegmnt', 2 ** 53 - 1, 7);
     expect(readBlock(bytes, 'HFsegmnt')).toEqual({ kind: 'block', one: 2 ** 53 - 1, other: 7 });
     expect(readBlock(bytes, 'HFsnapsh')).toMatchObject({ what: 'a header of something else (HFsegmnt)' });
     expect(readBlock(bytes.subarray(0, 31), 'HFsegmnt')).toMatchObject({ kind: 'wrong' });
@@ -99,14 +107,14 @@ describe('holdsLaterWrite', () => {
     for (const sequence of sequences) {
       const payload = new Uint8Array(50).fill(1);
       const frame = { payload, sequence, opens: opening.includes(sequence) };
-      end = writeFrame({ bytes, view: viewOf(bytes) }, end, frame);
+      end = writeFrame({ bytes, view: dataViewOf(bytes) }, end, frame);
     }
     return bytes;
   };
 
   it('returns true when too many apparent frames exceed the search limit', () => {
     const bytes = new Uint8Array(16 * 1024 * 1024);
-    const view = viewOf(bytes);
+    const view = dataViewOf(bytes);
     // 64 KiB of payload mimic headers of maximum-size records, each of which would be checksummed.
     for (let offset = 0; offset < 65_536; offset += 12) {
       view.setUint32(offset, 1, true);

@@ -13,19 +13,19 @@ import { limits } from './limits.ts';
  * snapshot is a block (its position, 0), a frame for each chunk, numbered from 0, and at its very end a block
  * (number of chunks, bytes of the whole file).
  */
-export const version = 1;
+export const journalFormatVersion = 1;
 export const blockBytes = 32;
 export const frameBytes = 12;
 
-export type Magic = 'HFsegmnt' | 'HFsnapsh' | 'HFsnpend';
+export type BlockMagic = 'HFsegmnt' | 'HFsnapsh' | 'HFsnpend';
 
 /** The bit of the length field that marks the first record of a write. */
 const openingBit = 0x8000_0000;
 const lengthMask = 0x7fff_ffff;
 
-export function writeBlock(into: DataView, magic: Magic, one: number, other: number): void {
+export function writeBlock(into: DataView, magic: BlockMagic, one: number, other: number): void {
   for (let index = 0; index < 8; index++) into.setUint8(index, magic.charCodeAt(index));
-  into.setUint32(8, version, true);
+  into.setUint32(8, journalFormatVersion, true);
   setU64(into, 12, one);
   setU64(into, 20, other);
   into.setUint32(28, crc32(new Uint8Array(into.buffer, into.byteOffset, 28)), true);
@@ -38,16 +38,16 @@ export type ReadBlock =
   | { readonly kind: 'wrong'; readonly what: string };
 
 /** `what` describes the problem in a phrase. A truncated block is invalid too. */
-export function readBlock(bytes: Uint8Array, magic: Magic): ReadBlock {
+export function readBlock(bytes: Uint8Array, magic: BlockMagic): ReadBlock {
   if (isZero(bytes)) return { kind: 'zeros' };
   if (bytes.byteLength < blockBytes) return { kind: 'wrong', what: 'a header that is cut off' };
-  const view = viewOf(bytes);
+  const view = dataViewOf(bytes);
   const sum = crc32(bytes.subarray(0, 28));
   if (view.getUint32(28, true) !== sum) return { kind: 'wrong', what: 'a header with a wrong checksum' };
   const found = String.fromCharCode(...bytes.subarray(0, 8));
   if (found !== magic) return { kind: 'wrong', what: `a header of something else (${found})` };
   const itsVersion = view.getUint32(8, true);
-  if (itsVersion > version) return { kind: 'newer', version: itsVersion };
+  if (itsVersion > journalFormatVersion) return { kind: 'newer', version: itsVersion };
   return { kind: 'block', one: getU64(view, 12), other: getU64(view, 20) };
 }
 
@@ -101,7 +101,7 @@ export function frameProblem(
  * full of apparent headers, each with megabytes to checksum, so past a limit it conservatively returns true.
  */
 export function containsLaterWrite(bytes: Uint8Array, sequence: number): boolean {
-  const view = viewOf(bytes);
+  const view = dataViewOf(bytes);
   const framesMax = Math.ceil(bytes.byteLength / (frameBytes + 1));
   let summedBytes = 0;
   for (let offset = 0; offset + frameBytes < bytes.byteLength; offset++) {
@@ -118,16 +118,16 @@ export function containsLaterWrite(bytes: Uint8Array, sequence: number): boolean
   return false;
 }
 
-export function viewOf(bytes: Uint8Array): DataView {
+export function dataViewOf(bytes: Uint8Array): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
-export const zeros: Uint8Array = new Uint8Array(limits.zeroBytesMax);
+export const zeroBytes: Uint8Array = new Uint8Array(limits.zeroBytesMax);
 
 export function isZero(bytes: Uint8Array): boolean {
-  for (let from = 0; from < bytes.byteLength; from += zeros.byteLength) {
-    const part = bytes.subarray(from, from + zeros.byteLength);
-    if (Buffer.compare(part, zeros.subarray(0, part.byteLength)) !== 0) return false;
+  for (let from = 0; from < bytes.byteLength; from += zeroBytes.byteLength) {
+    const part = bytes.subarray(from, from + zeroBytes.byteLength);
+    if (Buffer.compare(part, zeroBytes.subarray(0, part.byteLength)) !== 0) return false;
   }
   return true;
 }

@@ -1,20 +1,26 @@
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../foundation/std/index.ts';
 import { forSeeds, randomNumber } from '../../foundation/std/testing/index.ts';
-import { decodeMessage, encodeMessage, type Message, messageKinds, snapshotStream } from './messages.ts';
-import { entries, seats } from './testing/entries.ts';
+import {
+  decodeMessage,
+  encodeMessage,
+  messageKinds,
+  type RaftMessage,
+  snapshotStream,
+} from './messages.ts';
+import { parseEntries, votersWithIds } from './testing/entries.ts';
 import { randomMessage } from './testing/messages.ts';
 
 const last = { term: 2, index: 300 };
 
 /** Golden encodings that peers running other versions expect. Each follows the sender id 3 and its mark 5. */
-const golden: readonly (readonly [Message, string])[] = [
+const golden: readonly (readonly [RaftMessage, string])[] = [
   [{ kind: 'request-vote', term: 4, last, isPreVote: true, isHandover: false }, '04' + '02ac02' + '01'],
   [{ kind: 'request-vote', term: 4, last, isPreVote: false, isHandover: true }, '04' + '02ac02' + '02'],
   [{ kind: 'vote', term: 4, isPreVote: true, isGranted: false }, '0401'],
   [{ kind: 'vote', term: 4, isPreVote: false, isGranted: true }, '0402'],
   [
-    { kind: 'append', term: 4, previous: last, commit: 7, entries: entries('4 4x') },
+    { kind: 'append', term: 4, previous: last, commit: 7, entries: parseEntries('4 4x') },
     '04' + '02ac02' + '07' + '0104' + '0204000178',
   ],
   [{ kind: 'appended', term: 4, match: 300 }, '04ac02'],
@@ -24,7 +30,7 @@ const golden: readonly (readonly [Message, string])[] = [
   [{ kind: 'timeout-now', term: 4 }, '04'],
   [{ kind: 'recall' }, ''],
   [
-    { kind: 'recalled', term: 4, last, isBlank: true, mark: 8, seats: seats(1) },
+    { kind: 'recalled', term: 4, last, isBlank: true, mark: 8, seats: votersWithIds(1) },
     '04' + '02ac02' + '01' + '08' + '01' + '0102723101',
   ],
 ];

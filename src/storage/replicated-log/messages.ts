@@ -1,12 +1,12 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
-import type { Entry, Position, Seat } from './core/entry.ts';
-import { readEntries, readSeats, writeSeats } from './wire.ts';
+import type { LogEntry, LogPosition, Seat } from './core/entry.ts';
+import { readEntries, readMembership, writeMembership } from './wire.ts';
 
 /**
  * Messages between replicas, named as in the Raft paper where it has a name. Each carries the sender's term,
  * except the recovery messages, which belong to no term.
  */
-export type Message =
+export type RaftMessage =
   /**
    * `isPreVote` marks a pre-vote (thesis, 9.6), and `isHandover` an election that the leader requested
    * (3.10).
@@ -14,7 +14,7 @@ export type Message =
   | {
       readonly kind: 'request-vote';
       readonly term: number;
-      readonly last: Position;
+      readonly last: LogPosition;
       readonly isPreVote: boolean;
       readonly isHandover: boolean;
     }
@@ -28,14 +28,14 @@ export type Message =
       readonly kind: 'append';
       readonly term: number;
       /** The position of the entry that precedes `entries`. */
-      readonly previous: Position;
+      readonly previous: LogPosition;
       readonly commit: number;
-      readonly entries: readonly Entry[];
+      readonly entries: readonly LogEntry[];
     }
   /** All up to `match` is durable, and equal to the leader's log. */
   | { readonly kind: 'appended'; readonly term: number; readonly match: number }
   /** The follower lacks the preceding entry. `hint` is its last entry that may match. */
-  | { readonly kind: 'rejected'; readonly term: number; readonly index: number; readonly hint: Position }
+  | { readonly kind: 'rejected'; readonly term: number; readonly index: number; readonly hint: LogPosition }
   | {
       readonly kind: 'heartbeat';
       readonly term: number;
@@ -50,7 +50,7 @@ export type Message =
   | {
       readonly kind: 'recalled';
       readonly term: number;
-      readonly last: Position;
+      readonly last: LogPosition;
       /** Whether the sender's disk has never held anything. */
       readonly isBlank: boolean;
       /** The number of the requester's durable votes and entries that the responder remembers. */
@@ -74,14 +74,14 @@ export const messageKinds = {
 /** The kind of stream that carries a snapshot. */
 export const snapshotStream = 1;
 
-const names = new Map<number, Message['kind']>(
-  Object.entries(messageKinds).map(([name, number]) => [number, name as Message['kind']]),
+const names = new Map<number, RaftMessage['kind']>(
+  Object.entries(messageKinds).map(([name, number]) => [number, name as RaftMessage['kind']]),
 );
 
 const writer = new ByteWriter(64 * 1024);
 
 /** The sender, which precedes each message. */
-export interface Sender {
+export interface MessageSender {
   readonly id: number;
   /**
    * The total number of votes and entries that the sender has made durable. Receivers remember it, so that
@@ -90,7 +90,7 @@ export interface Sender {
   readonly mark: number;
 }
 
-export function encodeMessage(message: Message, { id, mark }: Sender): Uint8Array {
+export function encodeMessage(message: RaftMessage, { id, mark }: MessageSender): Uint8Array {
   writer.varint(id);
   writer.varint(mark);
   if (message.kind !== 'recall') writer.varint(message.term);
@@ -128,7 +128,7 @@ export function encodeMessage(message: Message, { id, mark }: Sender): Uint8Arra
       writePosition(message.last);
       writer.u8(message.isBlank ? 1 : 0);
       writer.varint(message.mark);
-      writeSeats(writer, message.seats);
+      writeMembership(writer, message.seats);
       break;
   }
   return writer.take();
@@ -138,7 +138,7 @@ export function encodeMessage(message: Message, { id, mark }: Sender): Uint8Arra
 export function decodeMessage(
   kind: number,
   payload: Uint8Array,
-): { readonly sender: Sender; readonly message: Message } {
+): { readonly sender: MessageSender; readonly message: RaftMessage } {
   const reader = new ByteReader(payload);
   const sender = { id: reader.varint(), mark: reader.varint() };
   const message = readMessage(names.get(kind), reader);
@@ -146,7 +146,7 @@ export function decodeMessage(
   return { sender, message };
 }
 
-function readMessage(kind: Message['kind'] | undefined, reader: ByteReader): Message {
+function readMessage(kind: RaftMessage['kind'] | undefined, reader: ByteReader): RaftMessage {
   if (kind === undefined) throw new MalformedBytes('There is no such message.');
   if (kind === 'recall') return { kind };
   const term = reader.varint();
@@ -177,16 +177,16 @@ function readMessage(kind: Message['kind'] | undefined, reader: ByteReader): Mes
     case 'recalled': {
       const last = readPosition(reader);
       const isBlank = reader.u8() === 1;
-      return { kind, term, last, isBlank, mark: reader.varint(), seats: readSeats(reader) };
+      return { kind, term, last, isBlank, mark: reader.varint(), seats: readMembership(reader) };
     }
   }
 }
 
-function writePosition({ term, index }: Position): void {
+function writePosition({ term, index }: LogPosition): void {
   writer.varint(term);
   writer.varint(index);
 }
 
-function readPosition(reader: ByteReader): Position {
+function readPosition(reader: ByteReader): LogPosition {
   return { term: reader.varint(), index: reader.varint() };
 }

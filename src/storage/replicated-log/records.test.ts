@@ -9,7 +9,7 @@ import {
   type LogRecord,
   type SnapshotChunk,
 } from './records.ts';
-import { entries, seats } from './testing/entries.ts';
+import { parseEntries, votersWithIds } from './testing/entries.ts';
 import { randomChunk, randomRecord } from './testing/records.ts';
 
 const marks = new Map([[2, 300]]);
@@ -20,7 +20,7 @@ const records: readonly (readonly [LogRecord, string])[] = [
   [{ kind: 'ballot', ballot: { term: 300, vote: undefined } }, '02ac0200'],
   [{ kind: 'ballot', ballot: { term: 1, vote: 'nobody' } }, '020101'],
   [{ kind: 'ballot', ballot: { term: 1, vote: 3 } }, '020105'],
-  [{ kind: 'entries', first: 300, entries: entries('4 4x') }, '03ac02' + '0104' + '0204000178'],
+  [{ kind: 'entries', first: 300, entries: parseEntries('4 4x') }, '03ac02' + '0104' + '0204000178'],
   [{ kind: 'marks', marks }, '040102ac02'],
 ];
 
@@ -30,14 +30,14 @@ const chunks: readonly (readonly [SnapshotChunk, string])[] = [
       kind: 'head',
       head: {
         ...{ id: 3, ballot: { term: 4, vote: 1 }, mark: 9, marks },
-        ...{ base: { term: 2, index: 300 }, seats: seats(1) },
+        ...{ base: { term: 2, index: 300 }, seats: votersWithIds(1) },
       },
     },
     '01' + '0103' + '0403' + '09' + '0102ac02' + '02ac02' + '010102723101',
   ],
   [{ kind: 'state', bytes: Buffer.from('abc') }, '02616263'],
   [{ kind: 'requests', bytes: Buffer.from('abc') }, '03616263'],
-  [{ kind: 'entries', entries: entries('4') }, '040104'],
+  [{ kind: 'entries', entries: parseEntries('4') }, '040104'],
 ];
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');

@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
-import type { Ballot } from './core/ballot.ts';
-import type { Entry, Position, Seat } from './core/entry.ts';
-import { readEntries, readSeats, wireVersion, writeSeats } from './wire.ts';
+import type { TermAndVote } from './core/ballot.ts';
+import type { LogEntry, LogPosition, Seat } from './core/entry.ts';
+import { readEntries, readMembership, wireVersion, writeMembership } from './wire.ts';
 
 /**
  * The contents of a replica's journal: records, and snapshots that begin with a head. A record of entries
@@ -10,18 +10,18 @@ import { readEntries, readSeats, wireVersion, writeSeats } from './wire.ts';
 export type LogRecord =
   /** The id of the replica that owns the journal. */
   | { readonly kind: 'owner'; readonly id: number }
-  | { readonly kind: 'ballot'; readonly ballot: Ballot }
-  | { readonly kind: 'entries'; readonly first: number; readonly entries: readonly Entry[] }
+  | { readonly kind: 'ballot'; readonly ballot: TermAndVote }
+  | { readonly kind: 'entries'; readonly first: number; readonly entries: readonly LogEntry[] }
   | { readonly kind: 'marks'; readonly marks: ReadonlyMap<number, number> };
 
 export interface SnapshotHead {
   readonly id: number;
-  readonly ballot: Ballot;
-  /** The number of votes and entries made durable so far; see `PeerPromises`. */
+  readonly ballot: TermAndVote;
+  /** The number of votes and entries made durable so far; see `PeerDurableCounts`. */
   readonly mark: number;
   readonly marks: ReadonlyMap<number, number>;
   /** The last entry that is in the state. */
-  readonly base: Position;
+  readonly base: LogPosition;
   /** The membership at `base`. */
   readonly seats: readonly Seat[];
 }
@@ -34,7 +34,7 @@ export type SnapshotChunk =
   | { readonly kind: 'head'; readonly head: SnapshotHead }
   | { readonly kind: 'state'; readonly bytes: Uint8Array }
   | { readonly kind: 'requests'; readonly bytes: Uint8Array }
-  | { readonly kind: 'entries'; readonly entries: readonly Entry[] };
+  | { readonly kind: 'entries'; readonly entries: readonly LogEntry[] };
 
 const kinds = { owner: 1, ballot: 2, entries: 3, marks: 4 } as const;
 const chunkKinds = { head: 1, state: 2, requests: 3, entries: 4 } as const;
@@ -133,7 +133,7 @@ function writeHead({ id, ballot, mark, marks, base, seats }: SnapshotHead): void
   writeMarks(marks);
   writer.varint(base.term);
   writer.varint(base.index);
-  writeSeats(writer, seats);
+  writeMembership(writer, seats);
 }
 
 function readHead(reader: ByteReader): SnapshotHead {
@@ -144,7 +144,7 @@ function readHead(reader: ByteReader): SnapshotHead {
     mark: reader.varint(),
     marks: readMarks(reader),
     base: { term: reader.varint(), index: reader.varint() },
-    seats: readSeats(reader),
+    seats: readMembership(reader),
   };
 }
 
@@ -153,12 +153,12 @@ function checkVersion(version: number): void {
 }
 
 /** Encodes the vote as 0 for none yet, 1 for an abstention, or else the id plus 2. */
-function writeBallot({ term, vote }: Ballot): void {
+function writeBallot({ term, vote }: TermAndVote): void {
   writer.varint(term);
   writer.varint(vote === undefined ? 0 : vote === 'nobody' ? 1 : vote + 2);
 }
 
-function readBallot(reader: ByteReader): Ballot {
+function readBallot(reader: ByteReader): TermAndVote {
   const term = reader.varint();
   const vote = reader.varint();
   return { term, vote: vote === 0 ? undefined : vote === 1 ? 'nobody' : vote - 2 };

@@ -1,6 +1,6 @@
-import type { Entry } from './core/entry.ts';
+import type { LogEntry } from './core/entry.ts';
 import type { Replica } from './core/replica.ts';
-import { Requests } from './core/requests.ts';
+import { DeduplicationTable } from './core/requests.ts';
 import { type LogBuffers, limits } from './limits.ts';
 import { decodeChunk, encodeChunk, type SnapshotHead } from './records.ts';
 
@@ -29,7 +29,7 @@ export function snapshotOf(
   return () => remaining.next().value;
 }
 
-function* batches(entries: readonly Entry[], bytesMax: number): Generator<readonly Entry[]> {
+function* batches(entries: readonly LogEntry[], bytesMax: number): Generator<readonly LogEntry[]> {
   for (let at = 0; at < entries.length; ) {
     const start = at;
     for (let bytes = 0; at < entries.length && (at === start || bytes < bytesMax); at++) {
@@ -43,7 +43,7 @@ function* batches(entries: readonly Entry[], bytesMax: number): Generator<readon
 export class SnapshotReader {
   head: SnapshotHead | undefined;
   readonly chunks: Record<'state' | 'requests', Uint8Array[]> = { state: [], requests: [] };
-  readonly entries: Entry[] = [];
+  readonly entries: LogEntry[] = [];
   bytes = 0;
 
   /** Throws `MalformedBytes`. The chunk is kept. */
@@ -54,7 +54,7 @@ export class SnapshotReader {
     else if (chunk.kind === 'entries') for (const entry of chunk.entries) this.entries.push(entry);
     else {
       // Validate the requests now, before they replace any state.
-      if (chunk.kind === 'requests') new Requests(limits.requestsMax).restore([chunk.bytes]);
+      if (chunk.kind === 'requests') new DeduplicationTable(limits.requestsMax).restore([chunk.bytes]);
       this.chunks[chunk.kind].push(chunk.bytes);
     }
   }

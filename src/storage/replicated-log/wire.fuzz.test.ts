@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../foundation/std/index.ts';
 import { ByteReader, MalformedBytes } from '../../foundation/std/index.ts';
 import { forSeeds, pick } from '../../foundation/std/testing/index.ts';
-import { Requests } from './core/requests.ts';
+import { DeduplicationTable } from './core/requests.ts';
 import { decodeMessage, encodeMessage, messageKinds } from './messages.ts';
 import { decodeChunk, decodeRecord, encodeChunk, encodeRecord } from './records.ts';
 import { chunksOf } from './testing/core-disk.ts';
@@ -12,7 +12,7 @@ import { randomChunk, randomRecord } from './testing/records.ts';
 import { readEntries } from './wire.ts';
 
 function randomRequests(prng: Prng): Uint8Array {
-  const requests = new Requests(100);
+  const requests = new DeduplicationTable(100);
   for (let at = prng.below(9); at >= 0; at--) requests.keep(`q${at}`, at, prng.bytes(prng.below(50)));
   return chunksOf(requests.snapshot())[0] ?? new Uint8Array(0);
 }
@@ -38,7 +38,7 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
     ...messages,
     ['records', (prng) => encodeRecord(randomRecord(prng)), decodeRecord],
     ['chunks of snapshots', (prng) => encodeChunk(randomChunk(prng)), decodeChunk],
-    ['remembered requests', randomRequests, (bytes) => new Requests(100).restore([bytes])],
+    ['remembered requests', randomRequests, (bytes) => new DeduplicationTable(100).restore([bytes])],
   ];
 
 describe.each(formats)('%s', (_, whole, read) => {

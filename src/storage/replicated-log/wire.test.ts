@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { ByteReader, MalformedBytes } from '../../foundation/std/index.ts';
 import { forSeeds } from '../../foundation/std/testing/index.ts';
-import type { Entry } from './core/entry.ts';
+import type { LogEntry } from './core/entry.ts';
 import { limits } from './limits.ts';
-import { randomEntry, seats } from './testing/entries.ts';
+import { randomEntry, votersWithIds } from './testing/entries.ts';
 import { commandEntry, emptyEntry, membersEntry, readEntries, readEntry, wireVersion } from './wire.ts';
 
 /**
  * Golden encodings that existing disks and other versions rely on. A change makes journals unreadable and
  * peers incompatible, so it needs a new version and a reader for the old one.
  */
-const golden: readonly (readonly [string, Entry, string])[] = [
+const golden: readonly (readonly [string, LogEntry, string])[] = [
   ['an empty entry', emptyEntry(300), '01ac02'],
   ['a command', commandEntry(1, Buffer.from('abc'), ''), '02010003616263'],
   ['a command with a request', commandEntry(1, Buffer.from('abc'), 'q1'), '020102713103616263'],
   [
     'members',
-    membersEntry(2, [...seats(1), { id: 300, address: 'a:1', isVoter: false }]),
+    membersEntry(2, [...votersWithIds(1), { id: 300, address: 'a:1', isVoter: false }]),
     '030202' + '0102723101' + 'ac0203613a3100',
   ],
 ];
@@ -58,7 +58,7 @@ describe('the entry format', () => {
 
   it('round-trips the maximum number of members', () => {
     const ids = Array.from({ length: limits.membersMax }, (_, index) => index + 1);
-    const entry = membersEntry(1, seats(...ids));
+    const entry = membersEntry(1, votersWithIds(...ids));
     expect(readEntry(new ByteReader(entry.encoded))).toEqual(entry);
   });
 });

@@ -1,5 +1,5 @@
 import { type ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
-import type { Entry, Seat } from './core/entry.ts';
+import type { LogEntry, Seat } from './core/entry.ts';
 import { limits } from './limits.ts';
 
 /**
@@ -14,14 +14,14 @@ const kinds = { empty: 1, command: 2, members: 3 } as const;
 /** Entries live as long as the log keeps them, so they have a writer and buffers of their own. */
 const writer = new ByteWriter();
 
-export function emptyEntry(term: number): Entry {
+export function emptyEntry(term: number): LogEntry {
   writer.u8(kinds.empty);
   writer.varint(term);
   return { kind: 'empty', term, encoded: writer.take() };
 }
 
 /** The command's bytes are copied. */
-export function commandEntry(term: number, command: Uint8Array, request: string): Entry {
+export function commandEntry(term: number, command: Uint8Array, request: string): LogEntry {
   writer.u8(kinds.command);
   writer.varint(term);
   writer.text(request);
@@ -31,15 +31,15 @@ export function commandEntry(term: number, command: Uint8Array, request: string)
   return { kind: 'command', term, request, commandBytes: command.byteLength, encoded };
 }
 
-export function membersEntry(term: number, seats: readonly Seat[]): Entry {
+export function membersEntry(term: number, seats: readonly Seat[]): LogEntry {
   writer.u8(kinds.members);
   writer.varint(term);
-  writeSeats(writer, seats);
+  writeMembership(writer, seats);
   return { kind: 'members', term, seats, encoded: writer.take() };
 }
 
 /** The entry refers to the bytes that are read. */
-export function readEntry(reader: ByteReader): Entry {
+export function readEntry(reader: ByteReader): LogEntry {
   const start = reader.position;
   const kind = reader.u8();
   const term = reader.varint();
@@ -53,7 +53,7 @@ export function readEntry(reader: ByteReader): Entry {
       return { kind: 'command', term, request, commandBytes, encoded: reader.since(start) };
     }
     case kinds.members: {
-      const seats = readSeats(reader);
+      const seats = readMembership(reader);
       return { kind: 'members', term, seats, encoded: reader.since(start) };
     }
     default:
@@ -62,13 +62,13 @@ export function readEntry(reader: ByteReader): Entry {
 }
 
 /** Reads all remaining entries. */
-export function readEntries(reader: ByteReader): Entry[] {
-  const entries: Entry[] = [];
+export function readEntries(reader: ByteReader): LogEntry[] {
+  const entries: LogEntry[] = [];
   while (!reader.done) entries.push(readEntry(reader));
   return entries;
 }
 
-export function writeSeats(to: ByteWriter, seats: readonly Seat[]): void {
+export function writeMembership(to: ByteWriter, seats: readonly Seat[]): void {
   to.varint(seats.length);
   for (const { id, address, isVoter } of seats) {
     to.varint(id);
@@ -77,7 +77,7 @@ export function writeSeats(to: ByteWriter, seats: readonly Seat[]): void {
   }
 }
 
-export function readSeats(reader: ByteReader): Seat[] {
+export function readMembership(reader: ByteReader): Seat[] {
   const count = reader.count(3);
   if (count > limits.membersMax) throw new MalformedBytes('There are too many members.');
   return Array.from({ length: count }, () => ({

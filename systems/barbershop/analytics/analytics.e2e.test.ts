@@ -4,11 +4,11 @@ import { DatabaseSync } from 'node:sqlite';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { parse } from 'csv-parse/sync';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
-import type { Guest } from '../demo/guest.ts';
+import type { DemoClient } from '../demo/guest.ts';
 import { Barbershop } from '../testing/barbershop.ts';
 import { bookingShortcuts } from '../testing/booking.ts';
 import { signUpAndSignIn } from '../testing/stage.ts';
-import { fixture } from '../testing/upgrade-acceptance.ts';
+import { schema3FixtureUrl } from '../testing/upgrade-acceptance.ts';
 import { expectExactFigures, newAdmin, runWithKills } from './testing/crashes.ts';
 import { expectedFigures } from './testing/ledger.ts';
 import { Workload } from './testing/workload.ts';
@@ -16,7 +16,7 @@ import { Workload } from './testing/workload.ts';
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 90_000 });
 
 let shop: Barbershop;
-let admin: Guest;
+let admin: DemoClient;
 const { ask, newUser } = bookingShortcuts(() => ({ shop, isLab: false }));
 
 beforeAll(async () => {
@@ -24,7 +24,7 @@ beforeAll(async () => {
     for (const service of ['authen', 'chat'] as const) {
       const { file } = stopped.databaseOf(service);
       mkdirSync(dirname(file), { recursive: true });
-      copyFileSync(fixture(`${service}.sqlite`), file);
+      copyFileSync(schema3FixtureUrl(`${service}.sqlite`), file);
     }
   });
   admin = await newAdmin(shop, 'chief');

@@ -8,9 +8,9 @@ import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
 import { keyHeaders } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import type { CommandContext, SystemCommand } from 'holdfast/topology';
-import { etlPath, exportedTables, exportFormats, exportPath, type RunLine } from './wire.ts';
+import { type EtlProgressLine, etlPath, exportedTables, exportFormats, exportPath } from './wire.ts';
 
-export const etl: SystemCommand = {
+export const etlCommand: SystemCommand = {
   name: 'etl',
   summary: 'load what is new into the warehouse; --rebuild also recomputes its reports',
   usage: '[--rebuild]',
@@ -19,7 +19,7 @@ export const etl: SystemCommand = {
     if (options === undefined) return misused(context, 'etl [--rebuild]');
     const input = await request(context, 'POST', `${etlPath}/run?rebuild=${options.rebuild}`);
     for await (const text of createInterface({ input })) {
-      const line = JSON.parse(text) as RunLine;
+      const line = JSON.parse(text) as EtlProgressLine;
       if ('detail' in line) throw new HoldfastError('unavailable', line.detail);
       if ('share' in line) {
         context.progress(line.share, line.text);

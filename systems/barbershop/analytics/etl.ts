@@ -2,12 +2,12 @@ import { HoldfastError } from 'holdfast';
 import { describeError } from 'holdfast/std';
 import type { UpgradeGate } from '../upgrade/gate.ts';
 import { Extractor, type ExtractorContext } from './extractor.ts';
-import { asOf } from './reports.ts';
-import { sources } from './sources.ts';
+import { loadedUpTo } from './reports.ts';
+import { etlSources } from './sources.ts';
 import type { Checkpoint, Warehouse } from './warehouse.ts';
-import type { RunResult } from './wire.ts';
+import type { EtlRunResult } from './wire.ts';
 
-export interface EtlParts {
+export interface EtlDependencies {
   readonly warehouse: Warehouse;
   readonly checkpoints: ReadonlyMap<string, Checkpoint>;
   readonly gate: UpgradeGate;
@@ -15,23 +15,23 @@ export interface EtlParts {
 
 /** Runs the extractors at the start and on request, one run at a time. */
 export class Etl {
-  readonly #parts: EtlParts;
+  readonly #parts: EtlDependencies;
   readonly #context: ExtractorContext;
   readonly #extractors: readonly Extractor[];
   readonly #closing = new AbortController();
   readonly #loop: Promise<void>;
   /** The run that has not begun yet, which all requests until then share. */
-  #next: (PromiseWithResolvers<RunResult> & { rebuilds: boolean }) | undefined;
+  #next: (PromiseWithResolvers<EtlRunResult> & { rebuilds: boolean }) | undefined;
   #wake = (): void => {};
   #rebuildShare: number | undefined;
   #rowsBefore = 0;
   #lastError = '';
 
-  constructor(parts: EtlParts, context: ExtractorContext) {
+  constructor(parts: EtlDependencies, context: ExtractorContext) {
     const { warehouse, checkpoints } = parts;
     this.#parts = parts;
     this.#context = context;
-    this.#extractors = sources.map(
+    this.#extractors = etlSources.map(
       (source) => new Extractor(source, warehouse, checkpoints.get(source.service), context),
     );
     this.#loop = this.#repeat();
@@ -41,9 +41,9 @@ export class Etl {
    * Resolves once everything committed before this call is in the reports. Rejects with `unavailable` if a
    * source could not be read, after loading the others.
    */
-  run({ rebuilds = false } = {}): Promise<RunResult> {
+  run({ rebuilds = false } = {}): Promise<EtlRunResult> {
     if (this.#closing.signal.aborted) return Promise.reject(unavailable('Analytics is stopping.'));
-    this.#next ??= { ...Promise.withResolvers<RunResult>(), rebuilds };
+    this.#next ??= { ...Promise.withResolvers<EtlRunResult>(), rebuilds };
     this.#next.rebuilds ||= rebuilds;
     this.#wake();
     return this.#next.promise;
@@ -91,7 +91,7 @@ export class Etl {
     this.#next?.reject(unavailable('Analytics is stopping.'));
   }
 
-  async #runOnce(rebuilds: boolean): Promise<RunResult> {
+  async #runOnce(rebuilds: boolean): Promise<EtlRunResult> {
     const { warehouse, gate } = this.#parts;
     const startMs = Math.floor(this.#context.host.clock.wallMs());
     this.#rowsBefore = this.#rows;
@@ -110,7 +110,7 @@ export class Etl {
     if (rebuilds || (await warehouse.needsRebuild())) await this.#rebuild();
     for (const extractor of loaded) await extractor.complete(startMs);
     if (problems.length > 0) throw unavailable(problems.sort().join(' '));
-    return { as_of: asOf(this.#extractors), rows: this.#rows - this.#rowsBefore };
+    return { as_of: loadedUpTo(this.#extractors), rows: this.#rows - this.#rowsBefore };
   }
 
   async #rebuild(): Promise<void> {

@@ -3,19 +3,25 @@ import { HoldfastError, sql } from 'holdfast';
 import type { RawBuilder } from 'holdfast/database';
 import type { ServiceContext } from 'holdfast/service';
 import { limits } from './limits.ts';
-import { type ExportCursor, type ExportPage, exportPath, type Rows, type Table } from './wire.ts';
+import {
+  type ExportCursor,
+  type ExportedRows,
+  type ExportPage,
+  exportPath,
+  type SourceTableName,
+} from './wire.ts';
 
-export interface ExportedTable<Name extends Table, Row> {
+export interface ExportedTable<Name extends SourceTableName, Row> {
   readonly name: Name;
   /** The table whose column `id` the first part of the key refers to. */
   readonly idsFrom: string;
   /** Selects the rows after a key, in the order of their keys. */
   select(after: ExportCursor): RawBuilder<Row>;
-  toRow(row: Row): Rows[Name];
+  toRow(row: Row): ExportedRows[Name];
 }
 
 /** Lets the warehouse's backfill page through a table of this service, on a replica where there is one. */
-export function exportRoute<Name extends Table, Row, Tables>(
+export function exportRoute<Name extends SourceTableName, Row, Tables>(
   app: FastifyInstance,
   { database, requireCaller }: Pick<ServiceContext<Tables>, 'database' | 'requireCaller'>,
   { name, idsFrom, select, toRow }: ExportedTable<Name, Row>,

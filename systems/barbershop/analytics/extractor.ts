@@ -2,16 +2,16 @@ import { HoldfastError } from 'holdfast';
 import { type EventFeed, openFeed } from 'holdfast/events';
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
 import { limits } from './limits.ts';
-import type { Source } from './sources.ts';
-import { type Checkpoint, quoted, type Warehouse } from './warehouse.ts';
+import type { EtlSource } from './sources.ts';
+import { type Checkpoint, sqlStringLiteral, type Warehouse } from './warehouse.ts';
 import {
-  type Batch,
   type ExportCursor,
   type ExportPage,
   emptyBatch,
   exportPath,
-  sizeOf,
-  type Table,
+  type RowBatch,
+  rowCountOf,
+  type SourceTableName,
 } from './wire.ts';
 
 export type ExtractorContext = Pick<ServiceContext, 'name' | 'calls' | 'env' | 'host' | 'log'>;
@@ -22,7 +22,7 @@ export type ExtractorContext = Pick<ServiceContext, 'name' | 'calls' | 'env' | '
  * and deletions made while the tables were read.
  */
 export class Extractor {
-  readonly source: Source;
+  readonly source: EtlSource;
   /** Rows loaded since the process started. */
   rows = 0;
   /** The progress of the current run, from 0 to 1. */
@@ -33,7 +33,7 @@ export class Extractor {
   #checkpoint: Checkpoint;
 
   constructor(
-    source: Source,
+    source: EtlSource,
     warehouse: Warehouse,
     saved: Checkpoint | undefined,
     context: ExtractorContext,
@@ -100,7 +100,7 @@ export class Extractor {
   async #backfill(signal: AbortSignal): Promise<void> {
     const [batch, isFull] = this.#newBatch();
     let { tables, after } = this.#checkpoint.backfill;
-    const table = tables[0] as Table;
+    const table = tables[0] as SourceTableName;
     // The barbers table is replaced rather than appended to, because barbers who are no longer exported have
     // been deleted.
     const first = table === 'barbers' && after[0] === 0 ? 'TRUNCATE dim_barber' : undefined;
@@ -119,7 +119,7 @@ export class Extractor {
     await this.#commit(batch, { backfill: { tables, after } }, first);
   }
 
-  async #page(table: Table, after: ExportCursor, signal: AbortSignal): Promise<ExportPage> {
+  async #page(table: SourceTableName, after: ExportCursor, signal: AbortSignal): Promise<ExportPage> {
     const { calls, env } = this.#context;
     const response = await calls.request(this.source.service, {
       path: `${exportPath}/${table}?after=${after.join(',')}`,
@@ -139,7 +139,7 @@ export class Extractor {
   async #startOver(): Promise<void> {
     const prefix = `${this.#warehouse.file}.${this.#checkpoint.cursor.stream}`;
     const moves = this.source.targets.map(
-      (table) => `COPY ${table} TO ${quoted(`${prefix}.${table}.parquet`)}; TRUNCATE ${table};`,
+      (table) => `COPY ${table} TO ${sqlStringLiteral(`${prefix}.${table}.parquet`)}; TRUNCATE ${table};`,
     );
     const first = `${moves.join('')} UPDATE warehouse SET needs_rebuild = true`;
     await this.#commit(emptyBatch(), this.#beginning, first);
@@ -149,18 +149,18 @@ export class Extractor {
     );
   }
 
-  async #commit(batch: Batch, change: Partial<Checkpoint>, first?: string): Promise<void> {
+  async #commit(batch: RowBatch, change: Partial<Checkpoint>, first?: string): Promise<void> {
     const checkpoint = { ...this.#checkpoint, ...change };
     await this.#warehouse.load(batch, { source: this.source.service, checkpoint }, first);
     this.#checkpoint = checkpoint;
-    this.rows += sizeOf(batch);
+    this.rows += rowCountOf(batch);
   }
 
-  #newBatch(): [batch: Batch, isFull: () => boolean] {
+  #newBatch(): [batch: RowBatch, isFull: () => boolean] {
     const { clock } = this.#context.host;
     const batch = emptyBatch();
     const endMs = clock.nowMs() + limits.batchMs;
-    return [batch, () => sizeOf(batch) >= limits.batchRowsMax || clock.nowMs() >= endMs];
+    return [batch, () => rowCountOf(batch) >= limits.batchRowsMax || clock.nowMs() >= endMs];
   }
 
   #warn(error: string): void {

@@ -7,12 +7,19 @@ import { HoldfastError } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
 import { describeError } from 'holdfast/std';
 import { z } from 'zod';
-import { states } from '../booking/states.ts';
+import { appointmentStates } from '../booking/states.ts';
 import { formulaStart } from './csv.ts';
 import type { Etl } from './etl.ts';
 import { limits } from './limits.ts';
-import { quoted, type Warehouse } from './warehouse.ts';
-import { etlPath, exportedTables, exportFormats, exportPath, type RunLine, sizeOf } from './wire.ts';
+import { sqlStringLiteral, type Warehouse } from './warehouse.ts';
+import {
+  type EtlProgressLine,
+  etlPath,
+  exportedTables,
+  exportFormats,
+  exportPath,
+  rowCountOf,
+} from './wire.ts';
 
 /** The services never use negative ids, so imported facts cannot collide with theirs. */
 const Imported = z.int32().negative();
@@ -21,7 +28,9 @@ const Time = z.int().min(0).max(253_402_300_799_999);
 const History = z.object({
   chats: z.array(z.tuple([Imported, Id, Id, Time])),
   messages: z.array(z.tuple([Imported, Id.positive(), Id, Time])),
-  appointments: z.array(z.tuple([Imported, Id, Id, Time, z.number().min(0).max(1e9), z.enum(states)])),
+  appointments: z.array(
+    z.tuple([Imported, Id, Id, Time, z.number().min(0).max(1e9), z.enum(appointmentStates)]),
+  ),
 });
 const Export = z.object({ table: z.enum(exportedTables), format: z.enum(exportFormats) });
 
@@ -44,7 +53,7 @@ export function internalRoutes(
   app.post(`${etlPath}/import`, guarded, async ({ body }) => {
     const batch = { barbers: [], ...parse(History, body) };
     await warehouse.load(batch);
-    return { rows: sizeOf(batch) };
+    return { rows: rowCountOf(batch) };
   });
 
   app.get(`${exportPath}/:table.:format`, guarded, async ({ params }, reply) => {
@@ -53,7 +62,7 @@ export function internalRoutes(
     const remove = (): void => rmSync(file, { force: true });
     mkdirSync(scratch, { recursive: true });
     const columns = table === 'dim_barber' && format === 'csv' ? namesAsText : '*';
-    const copy = `COPY (SELECT ${columns} FROM ${table}) TO ${quoted(file)} (FORMAT ${format})`;
+    const copy = `COPY (SELECT ${columns} FROM ${table}) TO ${sqlStringLiteral(file)} (FORMAT ${format})`;
     await warehouse.exports
       .run((connection) => connection.run(copy))
       .catch((error: unknown) => {
@@ -64,16 +73,17 @@ export function internalRoutes(
   });
 }
 
+const formulaPattern = sqlStringLiteral(formulaStart.source);
 const asText = (column: string): string =>
-  `if(regexp_matches(${column}, ${quoted(formulaStart.source)}), '''', '') || ${column} AS ${column}`;
+  `if(regexp_matches(${column}, ${formulaPattern}), '''', '') || ${column} AS ${column}`;
 const namesAsText = `* REPLACE (${asText('first_name')}, ${asText('last_name')})`;
 
 async function* runLines(etl: Etl, rebuilds: boolean): AsyncGenerator<string> {
   const ended = etl.run({ rebuilds }).catch((error: unknown) => ({ detail: describeError(error) }));
-  for (let last: RunLine | undefined; last === undefined; ) {
+  for (let last: EtlProgressLine | undefined; last === undefined; ) {
     last = await Promise.race([ended, setTimeout(limits.progressMs, undefined)]);
     const { share, isRebuilding, rows } = etl.progress;
-    const line: RunLine = last ?? {
+    const line: EtlProgressLine = last ?? {
       share: rebuilds ? (Number(isRebuilding) + share) / 2 : share,
       text: isRebuilding ? 'recomputing the reports' : `${rows.toLocaleString('en')} rows loaded`,
     };

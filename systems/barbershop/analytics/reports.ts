@@ -1,7 +1,19 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
-import { type BarberReport, type BarberRow, type BarbersReport, Figures } from '../contracts/analytics.ts';
-import { sources } from './sources.ts';
-import { type Checkpoint, quoted, readCheckpoints, rowsOf, script, type Warehouse } from './warehouse.ts';
+import {
+  BarberMetrics,
+  type BarberReport,
+  type BarberRow,
+  type BarbersReport,
+} from '../contracts/analytics.ts';
+import { etlSources } from './sources.ts';
+import {
+  type Checkpoint,
+  queryRows,
+  readCheckpoints,
+  readSqlScript,
+  sqlStringLiteral,
+  type Warehouse,
+} from './warehouse.ts';
 
 /** UTC dates such as `2027-03-28`. Both ends are included. */
 export interface DateRange {
@@ -9,16 +21,16 @@ export interface DateRange {
   readonly to?: string | undefined;
 }
 
-const report = script('report');
+const report = readSqlScript('report');
 
 /** The statistics of a barber who has no facts. */
 const noMetrics = {
-  ...Object.fromEntries(Figures.keyof().options.map((name) => [name, 0])),
+  ...Object.fromEntries(BarberMetrics.keyof().options.map((name) => [name, 0])),
   median_response_s: null,
-} as Figures;
+} as BarberMetrics;
 
 /** The time up to which all sources are loaded, or null if one never was. */
-export function asOf(loaded: readonly (Pick<Checkpoint, 'asOfMs'> | undefined)[]): string | null {
+export function loadedUpTo(loaded: readonly (Pick<Checkpoint, 'asOfMs'> | undefined)[]): string | null {
   const atMs = Math.min(...loaded.map((each) => each?.asOfMs ?? 0));
   return atMs === 0 ? null : new Date(atMs).toISOString();
 }
@@ -46,7 +58,7 @@ export function reportBarber(
 
 async function totals(connection: DuckDBConnection, range: DateRange, id?: number): Promise<BarbersReport> {
   const checkpoints = await readCheckpoints(connection);
-  const barbers = await rowsOf<Omit<BarberRow, keyof Figures>>(
+  const barbers = await queryRows<Omit<BarberRow, keyof BarberMetrics>>(
     connection,
     `SELECT * REPLACE (rating::VARCHAR AS rating) FROM dim_barber
       WHERE ${isBarber(id)} ORDER BY employee_id`,
@@ -54,7 +66,7 @@ async function totals(connection: DuckDBConnection, range: DateRange, id?: numbe
   const rows = await figures(connection, 'employee_id', range, id);
   const byId = new Map(rows.map((row) => [row.employee_id, row]));
   return {
-    as_of: asOf(sources.map(({ service }) => checkpoints.get(service))),
+    as_of: loadedUpTo(etlSources.map(({ service }) => checkpoints.get(service))),
     barbers: barbers.map((barber) => ({ ...barber, ...noMetrics, ...byId.get(barber.employee_id) })),
   };
 }
@@ -62,11 +74,11 @@ async function totals(connection: DuckDBConnection, range: DateRange, id?: numbe
 function figures<Key>(connection: DuckDBConnection, key: string, { from, to }: DateRange, id?: number) {
   const chosen = [
     isBarber(id),
-    ...(from === undefined ? [] : [`day >= ${quoted(from)}`]),
-    ...(to === undefined ? [] : [`day <= ${quoted(to)}`]),
+    ...(from === undefined ? [] : [`day >= ${sqlStringLiteral(from)}`]),
+    ...(to === undefined ? [] : [`day <= ${sqlStringLiteral(to)}`]),
   ];
   const query = report.replaceAll('{key}', key).replaceAll('{chosen}', chosen.join(' AND '));
-  return rowsOf<Figures & Key & { employee_id: number }>(connection, query);
+  return queryRows<BarberMetrics & Key & { employee_id: number }>(connection, query);
 }
 
 const isBarber = (id: number | undefined): string => (id === undefined ? 'true' : `employee_id = ${id}`);

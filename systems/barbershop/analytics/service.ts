@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { implement, variable } from 'holdfast';
 import { userCheckClient } from '../chat/people.ts';
-import { AnalyticsApi, BarberRow, Figures } from '../contracts/analytics.ts';
+import { AnalyticsApi, BarberMetrics, BarberRow } from '../contracts/analytics.ts';
 import { detailErrorBody, status } from '../responses.ts';
 import { type Caller, labModeCaller, openIdentities } from '../tokens.ts';
 import { UpgradeGate } from '../upgrade/gate.ts';
@@ -61,7 +61,7 @@ export function analyticsService({ intervalMs }: { readonly intervalMs: number }
         const report = await reportBarber(state.warehouse, id, range);
         if (report === undefined) throw fail('not_found', undefined, 'Barber not found.');
         if (format !== 'csv') return report;
-        return csvFile(response, `barber-${id}`, ['date', ...Figures.keyof().options], report.days);
+        return csvFile(response, `barber-${id}`, ['date', ...BarberMetrics.keyof().options], report.days);
       },
       runEtl: (_, { state }) => state.etl.run(),
       status,

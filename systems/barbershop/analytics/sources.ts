@@ -1,24 +1,24 @@
 import type { EventType, Received } from 'holdfast/events';
 import { AppointmentChanged, AppointmentErased } from '../booking/events.ts';
 import { authenEvents, ChatErased, ChatStarted, MessageSent } from '../events.ts';
-import type { Batch, Table } from './wire.ts';
+import type { RowBatch, SourceTableName } from './wire.ts';
 
 /** A service that the warehouse extracts from. */
-export interface Source<Types extends readonly EventType[] = readonly EventType[]> {
+export interface EtlSource<Types extends readonly EventType[] = readonly EventType[]> {
   readonly service: string;
   /** The tables that it exports, in backfill order. */
-  readonly tables: readonly Table[];
+  readonly tables: readonly SourceTableName[];
   /** The tables of the warehouse that are filled from it. */
   readonly targets: readonly string[];
   readonly events: Types;
   /** Adds the rows that an event stands for. */
-  stage(event: Received<Types>, batch: Batch): void;
+  stage(event: Received<Types>, batch: RowBatch): void;
 }
 
-const source = <const Types extends readonly EventType[]>(given: Source<Types>): Source =>
-  given as unknown as Source;
+const source = <const Types extends readonly EventType[]>(given: EtlSource<Types>): EtlSource =>
+  given as unknown as EtlSource;
 
-export const sources: readonly Source[] = [
+export const etlSources: readonly EtlSource[] = [
   source({
     service: 'authen',
     tables: ['barbers'],

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Prng } from 'holdfast/std';
 import { expect, it, onTestFinished } from 'vitest';
-import { states } from '../booking/states.ts';
+import { appointmentStates } from '../booking/states.ts';
 import { reportBarber } from './reports.ts';
 import { expectedFigures } from './testing/ledger.ts';
 import { inventChats } from './testing/seed.ts';
 import { Warehouse } from './warehouse.ts';
-import { type Batch, emptyBatch } from './wire.ts';
+import { emptyBatch, type RowBatch } from './wire.ts';
 
 async function open() {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-warehouse-'));
@@ -21,7 +21,7 @@ it.each(['in order', 'shuffled'])(
   'batches loaded %s, with duplicates, yield the expected statistics',
   async (order) => {
     const [warehouse, prng, chats] = [await open(), new Prng(7), [...inventChats(1, 150, [1, 2])]];
-    const facts: Batch = {
+    const facts: RowBatch = {
       barbers: [1, 2].map((id) => [id, 'A', 'B', 45, false]),
       chats: chats.map(({ chat }) => chat),
       messages: chats.flatMap(({ messages }) => messages),
@@ -32,7 +32,7 @@ it.each(['in order', 'shuffled'])(
           barberId,
           atMs + prng.below(1e9),
           0.1,
-          states[prng.below(7)],
+          appointmentStates[prng.below(7)],
         ];
       }),
     };

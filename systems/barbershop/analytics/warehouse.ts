@@ -5,31 +5,31 @@ import { HoldfastError } from 'holdfast';
 import type { FeedCursor } from 'holdfast/events';
 import { describeError } from 'holdfast/std';
 import { limits } from './limits.ts';
-import type { Batch, ExportCursor, Table } from './wire.ts';
+import type { ExportCursor, RowBatch, SourceTableName } from './wire.ts';
 
 /** How far a source has been loaded. */
 export interface Checkpoint {
   readonly cursor: FeedCursor;
   /** The tables that the backfill has yet to read, and how far it is in the first. */
-  readonly backfill: { readonly tables: readonly Table[]; readonly after: ExportCursor };
+  readonly backfill: { readonly tables: readonly SourceTableName[]; readonly after: ExportCursor };
   /** Everything that the source committed before this time is loaded. */
   readonly asOfMs?: number | undefined;
 }
 
-export const script = (name: string): string =>
+export const readSqlScript = (name: string): string =>
   readFileSync(new URL(`./sql/${name}.sql`, import.meta.url), 'utf8');
 
-export const quoted = (text: string): string => `'${text.replaceAll("'", "''")}'`;
+export const sqlStringLiteral = (text: string): string => `'${text.replaceAll("'", "''")}'`;
 
-export const rowsOf = async <Row>(connection: DuckDBConnection, query: string): Promise<Row[]> =>
+export const queryRows = async <Row>(connection: DuckDBConnection, query: string): Promise<Row[]> =>
   (await connection.runAndReadAll(query)).getRowObjectsJS() as Row[];
 
 const version = 1;
 const scripts = {
-  staging: script('staging'),
-  load: script('load'),
-  transform: script('transform'),
-  rebuild: script('rebuild'),
+  staging: readSqlScript('staging'),
+  load: readSqlScript('load'),
+  transform: readSqlScript('transform'),
+  rebuild: readSqlScript('rebuild'),
 };
 
 type Work<Result> = (connection: DuckDBConnection) => Promise<Result>;
@@ -89,8 +89,10 @@ export class Warehouse {
     const lane = async (): Promise<Lane> => new Lane(await instance.connect());
     const warehouse = new Warehouse(file, instance, [await lane(), await lane(), await lane()]);
     const found = await warehouse.#loads.run(async (connection) => {
-      if ((await rowsOf(connection, 'SHOW TABLES')).length === 0) await connection.run(script('schema'));
-      return (await rowsOf<{ version: number }>(connection, 'SELECT version FROM warehouse'))[0]?.version;
+      if ((await queryRows(connection, 'SHOW TABLES')).length === 0)
+        await connection.run(readSqlScript('schema'));
+      return (await queryRows<{ version: number }>(connection, 'SELECT version FROM warehouse'))[0]
+        ?.version;
     });
     if (found === version) return warehouse;
     await warehouse.close();
@@ -109,7 +111,7 @@ export class Warehouse {
   }
 
   /** Commits a batch, its effect on the reports and its checkpoint together. `first` is SQL to run before. */
-  load(batch: Batch, saved?: { source: string; checkpoint: Checkpoint }, first?: string): Promise<void> {
+  load(batch: RowBatch, saved?: { source: string; checkpoint: Checkpoint }, first?: string): Promise<void> {
     return this.#loads.run(async (connection) => {
       if (first !== undefined) await connection.run(first);
       if (Object.values(batch).some((rows) => rows.length > 0)) {
@@ -127,7 +129,9 @@ export class Warehouse {
   }
 
   async needsRebuild(): Promise<boolean> {
-    return (await this.#loads.run((each) => rowsOf(each, 'FROM warehouse WHERE needs_rebuild'))).length > 0;
+    return (
+      (await this.#loads.run((each) => queryRows(each, 'FROM warehouse WHERE needs_rebuild'))).length > 0
+    );
   }
 
   /** Recomputes the report tables from the facts. Readers see the old ones until it commits. */
@@ -135,7 +139,7 @@ export class Warehouse {
     return this.#loads.run(async (connection) => {
       await connection.run(`TRUNCATE daily_activity; TRUNCATE daily_customer; TRUNCATE response;
         TRUNCATE chat_progress; UPDATE warehouse SET needs_rebuild = false`);
-      const parts = await rowsOf<{ first: number; last: number }>(
+      const parts = await queryRows<{ first: number; last: number }>(
         connection,
         `SELECT min(chat_id) AS first, max(chat_id) AS last FROM (
           SELECT chat_id, ntile((SELECT 1 + count(*) // ${limits.rebuildRowsMax} FROM fact_message))
@@ -163,11 +167,11 @@ export class Warehouse {
 }
 
 export async function readCheckpoints(connection: DuckDBConnection): Promise<Map<string, Checkpoint>> {
-  const rows = await rowsOf<{ source: string; state: string }>(connection, 'FROM checkpoint');
+  const rows = await queryRows<{ source: string; state: string }>(connection, 'FROM checkpoint');
   return new Map(rows.map(({ source, state }) => [source, JSON.parse(state)]));
 }
 
-async function stage(connection: DuckDBConnection, batch: Batch): Promise<void> {
+async function stage(connection: DuckDBConnection, batch: RowBatch): Promise<void> {
   await connection.run(scripts.staging);
   for (const [table, rows] of Object.entries(batch)) {
     const appender = await connection.createAppender(`staged_${table}`, 'main', 'temp');

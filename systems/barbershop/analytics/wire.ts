@@ -1,7 +1,7 @@
-import type { State } from '../booking/states.ts';
+import type { AppointmentState } from '../booking/states.ts';
 
 /** Rows as the sources export them and the warehouse stages them. None has text or a customer's name. */
-export interface Rows {
+export interface ExportedRows {
   barbers: [
     employeeId: number,
     firstName: string | null,
@@ -17,22 +17,22 @@ export interface Rows {
     employeeId: number,
     startsAtMs: number,
     price: number,
-    state: State,
+    state: AppointmentState,
   ];
 }
-export type Table = keyof Rows;
-export type Batch = { readonly [Name in Table]: Rows[Name][] };
+export type SourceTableName = keyof ExportedRows;
+export type RowBatch = { readonly [Name in SourceTableName]: ExportedRows[Name][] };
 
-export const emptyBatch = (): Batch => ({ barbers: [], chats: [], messages: [], appointments: [] });
-export const sizeOf = (batch: Batch): number =>
+export const emptyBatch = (): RowBatch => ({ barbers: [], chats: [], messages: [], appointments: [] });
+export const rowCountOf = (batch: RowBatch): number =>
   Object.values(batch).reduce((sum, rows) => sum + rows.length, 0);
 
 /** The key of the last row read: an id, and for a message its `seq`. */
 export type ExportCursor = readonly [id: number, seq: number];
 
-export interface ExportPage<Name extends Table = Table> {
+export interface ExportPage<Name extends SourceTableName = SourceTableName> {
   /** The rows in key order. An empty list marks the end. */
-  readonly rows: readonly Rows[Name][];
+  readonly rows: readonly ExportedRows[Name][];
   /** The highest id in the table, for showing progress. */
   readonly lastId: number;
 }
@@ -45,13 +45,13 @@ export const etlPath = '/_holdfast/etl';
 export const exportedTables = ['fact_message', 'fact_appointment', 'dim_chat', 'dim_barber'] as const;
 export const exportFormats = ['parquet', 'csv'] as const;
 
-export interface RunResult {
+export interface EtlRunResult {
   readonly as_of: string | null;
   readonly rows: number;
 }
 
 /** A line of the response to `POST /_holdfast/etl/run`. The last one is the result or the error. */
-export type RunLine =
+export type EtlProgressLine =
   | { readonly share: number; readonly text: string }
-  | RunResult
+  | EtlRunResult
   | { readonly detail: string };

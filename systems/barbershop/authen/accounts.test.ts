@@ -7,8 +7,8 @@ import { parseEnvironment } from 'holdfast/service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { authenEvents } from '../events.ts';
 import { Accounts } from './accounts.ts';
-import { Attempts } from './attempts.ts';
-import { Changes } from './changes.ts';
+import { SignInAttempts } from './attempts.ts';
+import { UserChangeFeed } from './changes.ts';
 import { limits } from './limits.ts';
 import { Revocations } from './revocations.ts';
 import { migrations, type Tables } from './schema.ts';
@@ -38,11 +38,11 @@ async function accountsAt(cost: Argon2Cost): Promise<Accounts> {
     env: parseEnvironment({ HOLDFAST_REGISTRY: 'none' }),
     discovery: { watch: () => () => {} },
   };
-  const changes = new Changes(database, clock);
+  const changes = new UserChangeFeed(database, clock);
   return new Accounts({
     users: new Users(database, changes),
     passwords: new Passwords(random, cost, (event) => work.push(event.cost)),
-    attempts: new Attempts(database, clock),
+    attempts: new SignInAttempts(database, clock),
     keys: await openKeys(database, clock),
     revocations: new Revocations(changes, new Gateways(context), context),
     clock,
@@ -68,7 +68,7 @@ it('refuses a password change whose session has ended since it arrived', async (
 describe('signing in', () => {
   it('does not count below zero after refunds from the previous window', async () => {
     let nowMs = 0;
-    const attempts = new Attempts(database, { wallMs: () => nowMs });
+    const attempts = new SignInAttempts(database, { wallMs: () => nowMs });
     for (let n = 0; n < 3; n++) await attempts.begin('anna', '::1');
     nowMs += limits.attemptsWindowMs;
     for (let n = 0; n < 3; n++) await attempts.takeBack('anna', '::1');

@@ -1,22 +1,22 @@
 import type { Clock } from 'holdfast/host';
 import type { Identity, Passwords, SigningKeys } from 'holdfast/identity';
 import { badCredentials, type Caller, tokenAudience } from '../tokens.ts';
-import type { Attempts } from './attempts.ts';
-import { normalized, type Registration } from './core/fields.ts';
+import type { SignInAttempts } from './attempts.ts';
+import { normalizeUnicode, type Registration } from './core/fields.ts';
 import { limits } from './limits.ts';
 import type { Revocations } from './revocations.ts';
 import type { Account, User, Users } from './users.ts';
 
-export interface AccountParts {
+export interface AccountDependencies {
   readonly users: Users;
   readonly passwords: Passwords;
-  readonly attempts: Attempts;
+  readonly attempts: SignInAttempts;
   readonly keys: SigningKeys;
   readonly revocations: Revocations;
   readonly clock: Clock;
 }
 
-export type SignedIn = Caller & Pick<User, 'username'> & Pick<Identity, 'claims'>;
+export type SignedInUser = Caller & Pick<User, 'username'> & Pick<Identity, 'claims'>;
 
 export interface Session {
   readonly user: User;
@@ -25,9 +25,9 @@ export interface Session {
 
 /** Manages the lifecycle of accounts, from sign-up to deletion. */
 export class Accounts {
-  readonly #parts: AccountParts;
+  readonly #parts: AccountDependencies;
 
-  constructor(parts: AccountParts) {
+  constructor(parts: AccountDependencies) {
     this.#parts = parts;
   }
 
@@ -41,18 +41,18 @@ export class Accounts {
   /** Returns undefined for a wrong username or password. Both take the same time, to hide which it was. */
   async signIn(username: string, password: string, address: string): Promise<Session | undefined> {
     const { users, passwords } = this.#parts;
-    const account = await this.#verifyPassword(normalized(username), password, address);
+    const account = await this.#verifyPassword(normalizeUnicode(username), password, address);
     if (account === undefined) return undefined;
     // The plain password is available only now, so this is when it can be rehashed at the current cost.
     if (passwords.isOutdated(account.password)) {
-      await users.rehash(account, await passwords.hash(normalized(password)));
+      await users.rehash(account, await passwords.hash(normalizeUnicode(password)));
     }
     // Use the session that was read with this password, so that a concurrent change revokes the token.
     return { user: account.user, token: await this.#tokenOf(account.user, this.#nowS) };
   }
 
   /** Exchanges a valid token for a new one, until the session reaches its maximum age. */
-  async refresh({ claims, ...user }: SignedIn): Promise<string> {
+  async refresh({ claims, ...user }: SignedInUser): Promise<string> {
     const beganS = typeof claims.auth_time === 'number' ? claims.auth_time : this.#nowS;
     if ((this.#nowS - beganS) * 1_000 > limits.sessionMsMax) throw badCredentials();
     return this.#tokenOf(user, beganS);
@@ -60,7 +60,7 @@ export class Accounts {
 
   /** Changes the password and ends all sessions. Returns false if the current password is wrong. */
   async changePassword(
-    { id, username, session }: SignedIn,
+    { id, username, session }: SignedInUser,
     change: { readonly from: string; readonly to: string; readonly address: string },
   ): Promise<boolean> {
     const { users, passwords } = this.#parts;
@@ -93,7 +93,7 @@ export class Accounts {
   }
 
   async makeAdmin(username: string): Promise<User | undefined> {
-    const user = await this.#parts.users.makeAdmin(normalized(username));
+    const user = await this.#parts.users.makeAdmin(normalizeUnicode(username));
     if (user !== undefined) await this.#parts.revocations.delivered();
     return user;
   }
@@ -105,7 +105,7 @@ export class Accounts {
     let isWrong = false;
     try {
       const account = await users.withPassword(username);
-      isWrong = !(await passwords.isRight(normalized(password), account?.password));
+      isWrong = !(await passwords.isRight(normalizeUnicode(password), account?.password));
       return isWrong ? undefined : account;
     } finally {
       // The attempt is also refunded if the password could not be checked, which is not the user's fault.

@@ -17,7 +17,7 @@ interface Subject {
  * concurrent attempts cannot bypass the limit, and refunded unless it fails. Unknown accounts count too.
  * If a failover leaves a write unconfirmed, the count errs high: counting is repeated, and a refund is not.
  */
-export class Attempts {
+export class SignInAttempts {
   readonly #database: Database<Tables>;
   readonly #clock: Clock;
 

@@ -3,8 +3,8 @@ import type { ServiceContext } from 'holdfast/service';
 import type { Guard } from 'holdfast/transactions';
 import { openIdentities } from '../tokens.ts';
 import { Accounts } from './accounts.ts';
-import { Attempts } from './attempts.ts';
-import { Changes } from './changes.ts';
+import { SignInAttempts } from './attempts.ts';
+import { UserChangeFeed } from './changes.ts';
 import type { AuthenEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import { Revocations } from './revocations.ts';
@@ -15,7 +15,7 @@ import { Users } from './users.ts';
 export type AuthenStartContext = ServiceContext<Tables> & { readonly guard: Guard<Tables> };
 
 /** The components of an instance. */
-export type Authen = Awaited<ReturnType<typeof openAuthen>>;
+export type AuthenState = Awaited<ReturnType<typeof openAuthen>>;
 
 export async function openAuthen(
   context: AuthenStartContext,
@@ -24,7 +24,7 @@ export async function openAuthen(
   const { clock, random } = context.host;
   const { database, guard } = context;
   const keys = await openKeys(database, clock);
-  const changes = new Changes(database, clock);
+  const changes = new UserChangeFeed(database, clock);
   const users = new Users(database, changes, guard);
   await users.fillKeys();
   const identities = openIdentities(context, {
@@ -34,7 +34,7 @@ export async function openAuthen(
     keys: async () => keys.publicKeys,
   });
   const { gateways } = identities;
-  const attempts = new Attempts(database, clock);
+  const attempts = new SignInAttempts(database, clock);
   const passwords = new Passwords(random, { ...limits.argon2, memoryKib });
   const revocations = new Revocations(changes, gateways, context);
   const accounts = new Accounts({ users, passwords, attempts, keys, revocations, clock });

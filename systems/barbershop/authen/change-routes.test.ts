@@ -4,7 +4,7 @@ import { startUnderTest } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
 import { expect, it } from 'vitest';
 import { changeRoutes } from './change-routes.ts';
-import { Changes } from './changes.ts';
+import { UserChangeFeed } from './changes.ts';
 import { migrations } from './schema.ts';
 
 it('a draining instance returns 503 to change feed subscribers without logging an error', async () => {
@@ -20,7 +20,7 @@ it('a draining instance returns 503 to change feed subscribers without logging a
       const onDrain = (end: () => void): void => {
         drain = end;
       };
-      changeRoutes(app, { changes: new Changes(database, clock) }, { requireCaller, onDrain });
+      changeRoutes(app, { changes: new UserChangeFeed(database, clock) }, { requireCaller, onDrain });
     },
   });
   try {

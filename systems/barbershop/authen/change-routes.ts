@@ -2,14 +2,14 @@ import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
-import type { Authen } from './authen.ts';
+import type { AuthenState } from './authen.ts';
 
 type ChangesQuery = { readonly Querystring: { readonly after?: unknown } };
 
 /** Registers the long-polling change feed for services that store user data. */
 export function changeRoutes(
   app: FastifyInstance,
-  { changes }: Pick<Authen, 'changes'>,
+  { changes }: Pick<AuthenState, 'changes'>,
   { requireCaller, onDrain }: Pick<ServiceContext, 'requireCaller' | 'onDrain'>,
 ): void {
   const draining = new AbortController();

@@ -1,7 +1,7 @@
 import type { Database, Transaction } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import type { ChangedUser } from '../changes/changed-user.ts';
-import { pause } from '../changes/pause.ts';
+import { abortableSleep } from '../changes/pause.ts';
 import { limits } from './limits.ts';
 import type { Tables } from './schema.ts';
 
@@ -9,7 +9,7 @@ import type { Tables } from './schema.ts';
  * The feed of changed users, for services that store user data. Only each user's last change is kept, so a
  * follower that was down for long gets the final state and not the steps in between.
  */
-export class Changes {
+export class UserChangeFeed {
   readonly #database: Database<Tables>;
   readonly #clock: Clock;
   /** Aborted when this instance has changed a user. */
@@ -60,7 +60,7 @@ export class Changes {
       const end = AbortSignal.any([signal, this.#noted.signal]);
       const changed = await this.#since(after);
       if (changed.length > 0 || signal.aborted || this.#clock.nowMs() >= endMs) return changed;
-      await pause(this.#clock, limits.changesLookMs, end);
+      await abortableSleep(this.#clock, limits.changesLookMs, end);
     }
   }
 

@@ -1,14 +1,14 @@
 import type { AuthenticationRequest, Handlers } from 'holdfast/api';
 import { keyCheck, type ServiceContext } from 'holdfast/service';
-import { pause } from '../changes/pause.ts';
+import { abortableSleep } from '../changes/pause.ts';
 import { type AuthenApi, wrongCredentials } from '../contracts/authen.ts';
 import { notAllowed, status } from '../responses.ts';
 import { labModeCaller } from '../tokens.ts';
-import type { SignedIn } from './accounts.ts';
-import type { Authen } from './authen.ts';
+import type { SignedInUser } from './accounts.ts';
+import type { AuthenState } from './authen.ts';
 import type { User } from './users.ts';
 
-type Context = ServiceContext & { readonly state: Authen };
+type Context = ServiceContext & { readonly state: AuthenState };
 
 const openInLab = ['users', 'rate', 'remove', 'check'];
 const unknownUser = 'User not found.';
@@ -16,13 +16,13 @@ const unknownUser = 'User not found.';
 export async function authenticate(
   { headers, operation: { name } }: AuthenticationRequest,
   { state: { identities }, env: { clusterKey } }: Context,
-): Promise<SignedIn> {
+): Promise<SignedInUser> {
   const isService = name === 'check' && clusterKey !== undefined && keyCheck(clusterKey)(headers);
   const isOpen = isService || (identities.isLab && openInLab.includes(name));
   return isOpen ? { ...labModeCaller, username: '', claims: {} } : identities.identify(headers);
 }
 
-export const handlers: Handlers<typeof AuthenApi, Context, unknown, SignedIn> = {
+export const handlers: Handlers<typeof AuthenApi, Context, unknown, SignedInUser> = {
   async signUp({ first_name: firstName, last_name: lastName, ...form }, { state, fail }) {
     const userType = form.user_type ?? form.type ?? 'customer';
     if ((await state.accounts.signUp({ ...form, firstName, lastName, userType })) === undefined)
@@ -73,7 +73,7 @@ export const handlers: Handlers<typeof AuthenApi, Context, unknown, SignedIn> = 
 
   status,
   async sleep(_, { host, state, signal }) {
-    await pause(host.clock, state.sleepMs, signal);
+    await abortableSleep(host.clock, state.sleepMs, signal);
     return { message: 'You are not supposed to see this message!' };
   },
   keys: (_, { state }) => state.keys.publicKeys,

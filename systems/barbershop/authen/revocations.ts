@@ -2,7 +2,7 @@ import type { Clock } from 'holdfast/host';
 import type { Gateways } from 'holdfast/identity';
 import type { ServiceContext } from 'holdfast/service';
 import { Follower, type FollowerOptions } from '../changes/follower.ts';
-import type { Changes } from './changes.ts';
+import type { UserChangeFeed } from './changes.ts';
 import { limits } from './limits.ts';
 
 /**
@@ -10,10 +10,10 @@ import { limits } from './limits.ts';
  * it accepts those tokens, but the services behind it do not.
  */
 export class Revocations {
-  readonly #changes: Changes;
+  readonly #changes: UserChangeFeed;
   readonly #followers = new Map<string, Follower>();
 
-  constructor(changes: Changes, gateways: Gateways, context: Pick<ServiceContext, 'host' | 'log'>) {
+  constructor(changes: UserChangeFeed, gateways: Gateways, context: Pick<ServiceContext, 'host' | 'log'>) {
     const { clock } = context.host;
     this.#changes = changes;
     gateways.watch((addresses) => {
@@ -42,7 +42,7 @@ export class Revocations {
 }
 
 interface Parts {
-  readonly changes: Changes;
+  readonly changes: UserChangeFeed;
   readonly gateways: Gateways;
   readonly clock: Clock;
 }

@@ -3,7 +3,7 @@ import type { Guard } from 'holdfast/transactions';
 import { withoutDeletionGuard } from '../deletion/unguarded.ts';
 import { userKey } from '../deletion/wire.ts';
 import { BarberRated, UserCreated, UserDeleted, UserTypeChanged } from '../events.ts';
-import type { Changes } from './changes.ts';
+import type { UserChangeFeed } from './changes.ts';
 import { type Registration, type UserType, usernameKey } from './core/fields.ts';
 import { limits } from './limits.ts';
 import type { Tables } from './schema.ts';
@@ -40,10 +40,10 @@ const nextSession = sql<number>`session + 1`;
 /** The users in the database. Finding and listing them goes to the replicas. */
 export class Users {
   readonly #database: Database<Tables>;
-  readonly #changes: Changes;
+  readonly #changes: UserChangeFeed;
   readonly #guard: Guard<Tables>;
 
-  constructor(database: Database<Tables>, changes: Changes, guard = withoutDeletionGuard(database)) {
+  constructor(database: Database<Tables>, changes: UserChangeFeed, guard = withoutDeletionGuard(database)) {
     this.#guard = guard;
     this.#database = database;
     this.#changes = changes;

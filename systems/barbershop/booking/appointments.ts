@@ -3,7 +3,7 @@ import { AppointmentChanged, AppointmentErased } from './events.ts';
 import type { Slot } from './hours.ts';
 import { limits } from './limits.ts';
 import type { Tables } from './schema.ts';
-import { liveStates, openStates, type State } from './states.ts';
+import { type AppointmentState, slotOccupyingStates, upcomingStates } from './states.ts';
 
 export interface Appointment extends Slot {
   readonly id: number;
@@ -12,12 +12,12 @@ export interface Appointment extends Slot {
   /** The barber's zone when it was booked. */
   readonly timeZone: string;
   readonly price: number;
-  readonly state: State;
+  readonly state: AppointmentState;
   readonly transactionId: string;
 }
 
-export type Tx = Transaction<Tables>;
-export type Reader = Pick<Database<Tables>, 'selectFrom'>;
+export type BookingTransaction = Transaction<Tables>;
+export type BookingReader = Pick<Database<Tables>, 'selectFrom'>;
 
 const columns = [
   'id',
@@ -31,15 +31,19 @@ const columns = [
   'transaction_id as transactionId',
 ] as const;
 
-const all = (from: Reader) => from.selectFrom('appointments').select(columns);
+const all = (from: BookingReader) => from.selectFrom('appointments').select(columns);
 
 const involves = (userId: number) => sql<boolean>`(customer_id = ${userId} OR employee_id = ${userId})`;
 
-export const findAppointment = (from: Reader, id: number): Promise<Appointment | undefined> =>
+export const findAppointment = (from: BookingReader, id: number): Promise<Appointment | undefined> =>
   all(from).where('id', '=', id).executeTakeFirst();
 
 /** Lists a user's appointments: the next one first, and then the past ones from the latest back. */
-export const appointmentsOf = (from: Reader, userId: number, nowMs: number): Promise<Appointment[]> =>
+export const appointmentsOf = (
+  from: BookingReader,
+  userId: number,
+  nowMs: number,
+): Promise<Appointment[]> =>
   all(from)
     .where(involves(userId))
     .orderBy(sql`ends_at_ms <= ${nowMs}`)
@@ -48,12 +52,12 @@ export const appointmentsOf = (from: Reader, userId: number, nowMs: number): Pro
     .limit(limits.appointmentsListedMax)
     .execute();
 
-export const openAppointmentsOf = (from: Reader, userId: number): Promise<Appointment[]> =>
-  all(from).where(involves(userId)).where('state', 'in', openStates).execute();
+export const openAppointmentsOf = (from: BookingReader, userId: number): Promise<Appointment[]> =>
+  all(from).where(involves(userId)).where('state', 'in', upcomingStates).execute();
 
 /** Looks for overlap and not for equal times, because a barber may have changed the length of slots. */
 export const overlappingAppointments = (
-  from: Reader,
+  from: BookingReader,
   employeeId: number,
   period: Slot,
 ): Promise<Appointment[]> =>
@@ -61,12 +65,12 @@ export const overlappingAppointments = (
     .where('employee_id', '=', employeeId)
     .where('ends_at_ms', '>', period.startsAtMs)
     .where('starts_at_ms', '<', period.endsAtMs)
-    .where('state', 'in', liveStates)
+    .where('state', 'in', slotOccupyingStates)
     .execute();
 
 /** Stores a requested appointment. `startSaga` returns the id of its booking saga. */
 export async function addAppointment(
-  tx: Tx,
+  tx: BookingTransaction,
   wanted: Omit<Appointment, 'id' | 'state' | 'transactionId'>,
   startSaga: (appointment: Appointment) => Promise<string>,
 ): Promise<Appointment> {
@@ -93,12 +97,16 @@ export async function addAppointment(
   return published(tx, { ...added, transactionId });
 }
 
-export async function setState(tx: Tx, appointment: Appointment, state: State): Promise<Appointment> {
+export async function setAppointmentState(
+  tx: BookingTransaction,
+  appointment: Appointment,
+  state: AppointmentState,
+): Promise<Appointment> {
   await tx.updateTable('appointments').set({ state }).where('id', '=', appointment.id).execute();
   return published(tx, { ...appointment, state });
 }
 
-export async function eraseAppointmentsOf(tx: Tx, userId: number): Promise<void> {
+export async function eraseAppointmentsOf(tx: BookingTransaction, userId: number): Promise<void> {
   const erased = await tx.deleteFrom('appointments').where(involves(userId)).returning(columns).execute();
   for (const appointment of erased) await tx.publish(AppointmentErased, payloadOf(appointment));
 }
@@ -106,7 +114,7 @@ export async function eraseAppointmentsOf(tx: Tx, userId: number): Promise<void>
 /** The event's schema leaves out the fields that it does not name. */
 const payloadOf = (appointment: Appointment) => ({ ...appointment, appointmentId: appointment.id });
 
-async function published(tx: Tx, appointment: Appointment): Promise<Appointment> {
+async function published(tx: BookingTransaction, appointment: Appointment): Promise<Appointment> {
   await tx.publish(AppointmentChanged, payloadOf(appointment));
   return appointment;
 }

@@ -9,20 +9,20 @@ import {
   type Appointment,
   addAppointment,
   appointmentsOf,
+  type BookingReader,
   findAppointment,
   overlappingAppointments,
-  type Reader,
-  setState,
+  setAppointmentState,
 } from './appointments.ts';
-import { type DeletionParts, isDeactivated, isErased } from './deletion.ts';
+import { type DeletionDependencies, isDeactivated, isErased } from './deletion.ts';
 import { type Hours, type Slot, slotAt, slotsOn } from './hours.ts';
 import { limits } from './limits.ts';
 import { cancelReminder, planReminder } from './reminders.ts';
-import { noticeOf } from './sagas.ts';
+import { appointmentNoticeOf } from './sagas.ts';
 import type { Tables } from './schema.ts';
 import type { Transition } from './states.ts';
 
-export interface BookingParts extends DeletionParts {
+export interface BookingDependencies extends DeletionDependencies {
   readonly database: Database<Tables>;
   readonly guard: Guard<Tables>;
   readonly gate: UpgradeGate;
@@ -32,9 +32,9 @@ export interface BookingParts extends DeletionParts {
 
 /** The operations of barbers and customers on working hours and appointments. */
 export class Bookings {
-  readonly #parts: BookingParts;
+  readonly #parts: BookingDependencies;
 
-  constructor(parts: BookingParts) {
+  constructor(parts: BookingDependencies) {
     this.#parts = parts;
   }
 
@@ -78,7 +78,7 @@ export class Bookings {
   async book(customerId: number, employeeId: number, startsAtMs: number): Promise<Appointment> {
     const { database, guard, gate, sagas, clock, confirmMs } = this.#parts;
     await gate.require('Booking');
-    const offerIn = async (from: Reader, hours: Hours | undefined) => {
+    const offerIn = async (from: BookingReader, hours: Hours | undefined) => {
       const slot = hours && slotAt(hours, startsAtMs);
       if (startsAtMs <= clock.wallMs())
         throw new HoldfastError('invalid_argument', 'This time is in the past.');
@@ -122,10 +122,10 @@ export class Bookings {
           `The appointment is ${state}, and cannot become ${to}.`,
         );
       if (state === 'requested') await sagas.booking.signal(transactionId, 'reply', to, { tx });
-      else if (to === 'cancelled') await sagas.notice.start(noticeOf(appointment, to), { tx });
+      else if (to === 'cancelled') await sagas.notice.start(appointmentNoticeOf(appointment, to), { tx });
       if (to === 'confirmed') await planReminder(tx, appointment, clock);
       else if (state === 'confirmed') await cancelReminder(tx, appointment);
-      return setState(tx, appointment, to);
+      return setAppointmentState(tx, appointment, to);
     });
   }
 
@@ -142,7 +142,7 @@ export class Bookings {
   }
 }
 
-async function bookableHours(from: Reader, employeeId: number): Promise<Hours | undefined> {
+async function bookableHours(from: BookingReader, employeeId: number): Promise<Hours | undefined> {
   if (await isDeactivated(from, employeeId)) throw noSuchBarber();
   const row = await from
     .selectFrom('working_hours')

@@ -2,17 +2,23 @@ import { HoldfastError } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import type { Action } from 'holdfast/transactions';
 import { accountActionFields, type Deletion } from '../deletion/wire.ts';
-import { eraseAppointmentsOf, openAppointmentsOf, type Reader, setState, type Tx } from './appointments.ts';
+import {
+  type BookingReader,
+  type BookingTransaction,
+  eraseAppointmentsOf,
+  openAppointmentsOf,
+  setAppointmentState,
+} from './appointments.ts';
 import type { Sagas } from './sagas.ts';
 import type { Tables } from './schema.ts';
 
-export interface DeletionParts {
+export interface DeletionDependencies {
   readonly sagas: Sagas;
   readonly clock: Clock;
 }
 
 /** Booking's part in both kinds of account deletion. */
-export function deletionActions(parts: DeletionParts): Record<string, Action<Deletion, Tables>> {
+export function deletionActions(parts: DeletionDependencies): Record<string, Action<Deletion, Tables>> {
   return {
     'delete-account': {
       ...accountActionFields,
@@ -45,11 +51,16 @@ export function deletionActions(parts: DeletionParts): Record<string, Action<Del
 }
 
 /** Cancels what is upcoming, and removes all that booking has of the user. */
-export async function eraseUser(tx: Tx, userId: number, { sagas, clock }: DeletionParts): Promise<void> {
+export async function eraseUser(
+  tx: BookingTransaction,
+  userId: number,
+  { sagas, clock }: DeletionDependencies,
+): Promise<void> {
   for (const appointment of await openAppointmentsOf(tx, userId)) {
     const isRequested = appointment.state === 'requested';
     if (isRequested) await sagas.booking.signal(appointment.transactionId, 'reply', 'cancelled', { tx });
-    if (isRequested || appointment.endsAtMs > clock.wallMs()) await setState(tx, appointment, 'cancelled');
+    if (isRequested || appointment.endsAtMs > clock.wallMs())
+      await setAppointmentState(tx, appointment, 'cancelled');
   }
   await eraseAppointmentsOf(tx, userId);
   await tx.deleteFrom('working_hours').where('employee_id', '=', userId).execute();
@@ -63,7 +74,7 @@ export async function eraseUser(tx: Tx, userId: number, { sagas, clock }: Deleti
 
 const isIn =
   (table: 'erased_users' | 'booking_stops') =>
-  async (from: Reader, userId: number): Promise<boolean> =>
+  async (from: BookingReader, userId: number): Promise<boolean> =>
     (await from.selectFrom(table).select('user_id').where('user_id', '=', userId).execute()).length > 0;
 
 export const isErased = isIn('erased_users');

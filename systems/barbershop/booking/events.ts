@@ -1,6 +1,6 @@
 import { defineEvent } from 'holdfast';
 import { z } from 'zod';
-import { states } from './states.ts';
+import { appointmentStates } from './states.ts';
 
 /** Published when an appointment is requested, and whenever its state changes. It carries no names. */
 export const AppointmentChanged = defineEvent(
@@ -12,7 +12,7 @@ export const AppointmentChanged = defineEvent(
     startsAtMs: z.int(),
     endsAtMs: z.int(),
     price: z.number(),
-    state: z.enum(states),
+    state: z.enum(appointmentStates),
   }),
   ({ appointmentId }) => appointmentId,
 );

@@ -3,10 +3,15 @@ import type { ServiceContext } from 'holdfast/service';
 import type { TransactionClients } from 'holdfast/transactions';
 import { z } from 'zod';
 import type { Notice } from '../chat/notices.ts';
-import { type Appointment, findAppointment, setState, type Tx } from './appointments.ts';
+import {
+  type Appointment,
+  type BookingTransaction,
+  findAppointment,
+  setAppointmentState,
+} from './appointments.ts';
 import { wallTimeOf } from './hours.ts';
 import type { Tables } from './schema.ts';
-import { type State, states } from './states.ts';
+import { type AppointmentState, appointmentStates } from './states.ts';
 
 const Booking = z.object({
   id: z.int(),
@@ -26,13 +31,16 @@ const booking = defineSaga('booking', Booking)
   // The database transaction that starts the saga has already reserved the slot, so this step only needs a
   // compensation.
   .local('hold', { run() {}, compensate: ({ tx, input }) => release(tx, input.id, 'cancelled') })
-  .remote('post-request', { ...inChat, input: ({ input }) => noticeOf(input, 'requested') })
+  .remote('post-request', { ...inChat, input: ({ input }) => appointmentNoticeOf(input, 'requested') })
   .waitFor('reply', {
     timeoutMs: ({ input, host }) => input.expiresAtMs - host.clock.wallMs(),
-    payload: z.enum(states),
+    payload: z.enum(appointmentStates),
   })
   .local('settle', { run: ({ tx, input, results }) => results.reply ?? release(tx, input.id, 'expired') })
-  .remote('post-outcome', { ...inChat, input: ({ input, results }) => noticeOf(input, results.settle) })
+  .remote('post-outcome', {
+    ...inChat,
+    input: ({ input, results }) => appointmentNoticeOf(input, results.settle),
+  })
   .step('conclude', {
     run({ results: { settle } }) {
       if (settle !== 'confirmed') throw new HoldfastError('aborted', `The appointment is ${settle}.`);
@@ -46,21 +54,25 @@ export const sagas = { booking, notice };
 export type Sagas = TransactionClients<typeof sagas>;
 
 /** Frees the slot unless the barber has replied meanwhile. Returns what became of the request. */
-async function release(tx: Tx, id: number, state: State): Promise<State> {
+async function release(
+  tx: BookingTransaction,
+  id: number,
+  state: AppointmentState,
+): Promise<AppointmentState> {
   const appointment = await findAppointment(tx, id);
-  if (appointment?.state === 'requested') return (await setState(tx, appointment, state)).state;
+  if (appointment?.state === 'requested') return (await setAppointmentState(tx, appointment, state)).state;
   const found = appointment?.state ?? 'cancelled';
   return found === 'completed' || found === 'no_show' ? 'confirmed' : found;
 }
 
-export function noticeOf(
+export function appointmentNoticeOf(
   {
     customerId,
     employeeId,
     startsAtMs,
     timeZone,
   }: Pick<Appointment, 'customerId' | 'employeeId' | 'startsAtMs' | 'timeZone'>,
-  state: State | 'reminder',
+  state: AppointmentState | 'reminder',
 ): Notice {
   return {
     customerId,

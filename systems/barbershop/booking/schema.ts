@@ -1,5 +1,5 @@
 import type { Generated, Migrations } from 'holdfast';
-import type { State } from './states.ts';
+import type { AppointmentState } from './states.ts';
 
 export interface Tables {
   working_hours: { employee_id: number; hours: string };
@@ -11,7 +11,7 @@ export interface Tables {
     ends_at_ms: number;
     time_zone: string;
     price: number;
-    state: State;
+    state: AppointmentState;
     transaction_id: string;
   };
   booking_stops: { user_id: number; transaction_id: string };

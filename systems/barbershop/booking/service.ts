@@ -14,7 +14,7 @@ import { AppointmentChanged, AppointmentErased } from './events.ts';
 import { exportRoutes } from './export.ts';
 import type { Slot } from './hours.ts';
 import { limits } from './limits.ts';
-import { Remind, remind } from './reminders.ts';
+import { ReminderJob, sendReminder } from './reminders.ts';
 import { sagas } from './sagas.ts';
 import { migrations } from './schema.ts';
 import { transitions } from './states.ts';
@@ -106,8 +106,8 @@ export const booking = implement(BookingApi, {
   actions: ({ sagas, state, log }) => withPhaseLogging(deletionActions({ ...state, sagas }), log),
   jobs: {
     remind: {
-      on: Remind,
-      handle: ({ payload }, { tx, sagas, state }) => remind(tx, payload.id, { ...state, sagas }),
+      on: ReminderJob,
+      handle: ({ payload }, { tx, sagas, state }) => sendReminder(tx, payload.id, { ...state, sagas }),
     },
   },
   consumers: {

@@ -1,4 +1,4 @@
-export const states = [
+export const appointmentStates = [
   'requested',
   'confirmed',
   'declined',
@@ -7,17 +7,22 @@ export const states = [
   'completed',
   'no_show',
 ] as const;
-export type State = (typeof states)[number];
+export type AppointmentState = (typeof appointmentStates)[number];
 
 /** An appointment in one of these states occupies its slot. */
-export const liveStates: readonly State[] = ['requested', 'confirmed', 'completed', 'no_show'];
+export const slotOccupyingStates: readonly AppointmentState[] = [
+  'requested',
+  'confirmed',
+  'completed',
+  'no_show',
+];
 
 /** An appointment in one of these states is still to take place. */
-export const openStates: readonly State[] = ['requested', 'confirmed'];
+export const upcomingStates: readonly AppointmentState[] = ['requested', 'confirmed'];
 
 export interface Transition {
-  readonly from: readonly State[];
-  readonly to: State;
+  readonly from: readonly AppointmentState[];
+  readonly to: AppointmentState;
   readonly isForCustomer?: boolean;
 }
 
@@ -26,5 +31,5 @@ export const transitions = {
   decline: { from: ['requested'], to: 'declined' },
   complete: { from: ['confirmed'], to: 'completed' },
   noShow: { from: ['confirmed'], to: 'no_show' },
-  cancel: { from: openStates, to: 'cancelled', isForCustomer: true },
+  cancel: { from: upcomingStates, to: 'cancelled', isForCustomer: true },
 } satisfies Record<string, Transition>;

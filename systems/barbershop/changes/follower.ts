@@ -1,7 +1,7 @@
 import type { ServiceContext } from 'holdfast/service';
 import { limits } from '../limits.ts';
 import type { ChangedUser } from './changed-user.ts';
-import { pause } from './pause.ts';
+import { abortableSleep } from './pause.ts';
 
 export interface FollowerOptions {
   /** The name of the consumer, for the log. */
@@ -53,7 +53,7 @@ export class Follower {
       if (!signal.aborted) this.#count(error);
       this.#turn.resolve();
       this.#turn = Promise.withResolvers();
-      if (error !== undefined) await pause(this.#context.host.clock, limits.followRetryMs, signal);
+      if (error !== undefined) await abortableSleep(this.#context.host.clock, limits.followRetryMs, signal);
     }
   }
 

@@ -1,7 +1,7 @@
 import type { Clock } from 'holdfast/host';
 
 /** Sleeps for the given time, or until the signal is aborted. */
-export function pause(clock: Clock, pauseMs: number, signal: AbortSignal): Promise<void> {
+export function abortableSleep(clock: Clock, pauseMs: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {
       timer.cancel();

@@ -2,7 +2,7 @@ import { keyHeaders } from 'holdfast/service';
 import type { SystemCommand } from 'holdfast/topology';
 
 /** `holdfast barbershop admin anna`: any user who can run this on the machine can create the first admin. */
-export const admin: SystemCommand = {
+export const adminCommand: SystemCommand = {
   name: 'admin',
   summary: 'make a user who has signed up an admin',
   usage: '<username>',

@@ -14,7 +14,7 @@ interface Frame {
 }
 
 /** `holdfast barbershop say`: a chat client for a terminal, since curl has no WebSockets. */
-export const say: SystemCommand = {
+export const sayCommand: SystemCommand = {
   name: 'say',
   summary: 'print the messages of a chat, and send one',
   usage,

@@ -1,6 +1,14 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
-import { Detail, Id, Names, notFound, status, Time, urlParameter } from './schemas.ts';
+import {
+  ErrorDetailBody,
+  Id,
+  notFound,
+  PersonNames,
+  statusOperation,
+  Timestamp,
+  urlParameter,
+} from './schemas.ts';
 
 const DateText = z.iso.date();
 const TimeText = z.iso.datetime({ offset: true });
@@ -27,7 +35,7 @@ const Query = z
   })
   .refine(({ from, to }) => !from || !to || from <= to, 'from must not be after to.');
 
-export const Figures = z.object({
+export const BarberMetrics = z.object({
   chats: z.int(),
   customers: z.int(),
   messages_sent: z.int(),
@@ -39,25 +47,29 @@ export const Figures = z.object({
   no_shows: z.int(),
   revenue: z.number(),
 });
-export type Figures = z.infer<typeof Figures>;
+export type BarberMetrics = z.infer<typeof BarberMetrics>;
 
 export const BarberRow = z.object({
   employee_id: z.int(),
-  ...Names.shape,
+  ...PersonNames.shape,
   rating: z.string(),
-  ...Figures.shape,
+  ...BarberMetrics.shape,
 });
 export type BarberRow = z.infer<typeof BarberRow>;
 
 const AsOf = z.object({
-  as_of: Time.nullable().describe('All that was committed before is included. Null before the first load.'),
+  as_of: Timestamp.nullable().describe(
+    'All that was committed before is included. Null before the first load.',
+  ),
 });
 const BarbersReport = AsOf.extend({ barbers: z.array(BarberRow) });
 export type BarbersReport = z.infer<typeof BarbersReport>;
 
 const BarberReport = AsOf.extend({
   ...BarberRow.shape,
-  days: z.array(z.object({ date: z.string(), ...Figures.shape })).describe('The days that have facts.'),
+  days: z
+    .array(z.object({ date: z.string(), ...BarberMetrics.shape }))
+    .describe('The days that have facts.'),
 });
 export type BarberReport = z.infer<typeof BarberReport>;
 
@@ -85,7 +97,7 @@ export const AnalyticsApi = defineApi(
       output: AsOf.extend({ rows: z.int() }),
       timeoutMs: 300_000,
     },
-    status,
+    status: statusOperation,
   },
-  { prefix: '/analytics', errorBody: Detail },
+  { prefix: '/analytics', errorBody: ErrorDetailBody },
 );

@@ -4,14 +4,14 @@ import { usernameKey } from '../authen/core/fields.ts';
 import { limits } from '../authen/limits.ts';
 import {
   ById,
-  Detail,
-  Info,
-  listOf,
-  Names,
+  ErrorDetailBody,
+  listQuerySchema,
+  MessageBody,
   notFound,
+  PersonNames,
   parseId,
-  status,
-  Time,
+  statusOperation,
+  Timestamp,
   urlParameter,
 } from './schemas.ts';
 
@@ -61,15 +61,15 @@ const Rating = Given.trim()
   .pipe(z.number(notNumber).min(0, outOfRange).max(5, outOfRange));
 
 const Session = z.object({ user_id: z.int(), token: z.string() });
-const Person = Names.extend({ user_type: z.enum(['customer', 'employee', 'admin']) });
+const Person = PersonNames.extend({ user_type: z.enum(['customer', 'employee', 'admin']) });
 const Barber = z.object({
   id: z.int(),
-  ...Names.shape,
+  ...PersonNames.shape,
   rating: z.string().describe('Such as "4.5", and "0.0" until the first rating.'),
 });
 export type Barber = z.infer<typeof Barber>;
 
-const barbers = { input: listOf('user'), output: z.array(Barber) };
+const barbers = { input: listQuerySchema('user'), output: z.array(Barber) };
 const wrong = { wrong: { status: 400 } } as const;
 
 export const AuthenApi = defineApi(
@@ -88,7 +88,7 @@ export const AuthenApi = defineApi(
           type: OpenType.nullish(),
         }),
       ),
-      output: Detail,
+      output: ErrorDetailBody,
       errors: { taken: { status: 400 } },
     },
     signIn: {
@@ -108,14 +108,14 @@ export const AuthenApi = defineApi(
     deletions: {
       http: 'GET /authen/deletions',
       auth: 'required',
-      output: z.array(z.object({ transaction_id: z.string(), erases_at: Time })),
+      output: z.array(z.object({ transaction_id: z.string(), erases_at: Timestamp })),
     },
     barbers: { http: 'GET /users/list/employee', ...barbers },
     barbersAlias: { http: 'GET /list/employee', ...barbers },
     users: {
       http: 'GET /users/list/all',
       auth: 'required',
-      input: listOf('user'),
+      input: listQuerySchema('user'),
       output: z.array(Barber.extend({ ...Person.shape, username: z.string() })),
     },
     rate: {
@@ -126,7 +126,7 @@ export const AuthenApi = defineApi(
         user_id: urlParameter(Given.transform(parseId)),
         new_rating: urlParameter(Rating),
       }),
-      output: Info.extend({ new_rating: z.number() }),
+      output: MessageBody.extend({ new_rating: z.number() }),
       errors: { ...notFound, refused: { status: 403 } },
     },
     remove: { http: 'DELETE /users/delete/:id', auth: 'required', input: ById, errors: notFound },
@@ -139,13 +139,13 @@ export const AuthenApi = defineApi(
       output: Person,
       errors: { not_found: { status: 400 } },
     },
-    status,
-    sleep: { http: 'GET /utilities/sleepy', status: 202, abortable: true, output: Info },
+    status: statusOperation,
+    sleep: { http: 'GET /utilities/sleepy', status: 202, abortable: true, output: MessageBody },
     keys: {
       http: 'GET /.well-known/jwks.json',
       output: z.object({ keys: z.array(z.unknown()).readonly() }),
     },
   },
   // A form lists its problems by field.
-  { prefix: '/authen', errorBody: z.union([Detail, z.record(z.string(), z.array(z.string()))]) },
+  { prefix: '/authen', errorBody: z.union([ErrorDetailBody, z.record(z.string(), z.array(z.string()))]) },
 );

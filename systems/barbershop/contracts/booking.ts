@@ -1,22 +1,22 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
 import { Hours } from '../booking/hours.ts';
-import { states } from '../booking/states.ts';
-import { ById, Detail, notFound, parseId, status, Time } from './schemas.ts';
+import { appointmentStates } from '../booking/states.ts';
+import { ById, ErrorDetailBody, notFound, parseId, statusOperation, Timestamp } from './schemas.ts';
 
 const integer = 'must be an integer';
 const Digits = z.string(integer).regex(/^-?\d+$/, integer);
 const OfBarber = z.object({ employee_id: Digits.transform(parseId) });
 const Start = z.iso.datetime({ offset: true, error: 'must be a time such as 2027-03-28T09:00:00Z' });
 
-const Slot = z.object({ starts_at: Time, ends_at: Time });
+const Slot = z.object({ starts_at: Timestamp, ends_at: Timestamp });
 const Appointment = z.object({
   id: z.int(),
   employee_id: z.int(),
   customer_id: z.int(),
   ...Slot.shape,
   price: z.number(),
-  state: z.enum(states),
+  state: z.enum(appointmentStates),
   transaction_id: z.string(),
 });
 export type Appointment = z.infer<typeof Appointment>;
@@ -67,7 +67,7 @@ export const BookingApi = defineApi(
     complete: { http: 'POST /appointments/:id/complete', ...change },
     noShow: { http: 'POST /appointments/:id/no-show', ...change },
     cancel: { http: 'POST /appointments/:id/cancel', ...change },
-    status,
+    status: statusOperation,
   },
-  { prefix: '/booking', errorBody: Detail },
+  { prefix: '/booking', errorBody: ErrorDetailBody },
 );

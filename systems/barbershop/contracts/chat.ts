@@ -1,7 +1,17 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
 import { limits } from '../chat/limits.ts';
-import { ById, Detail, listOf, Names, notFound, parseId, status, Time, urlParameter } from './schemas.ts';
+import {
+  ById,
+  ErrorDetailBody,
+  listQuerySchema,
+  notFound,
+  PersonNames,
+  parseId,
+  statusOperation,
+  Timestamp,
+  urlParameter,
+} from './schemas.ts';
 
 function whole(name: string, min: number, max?: number) {
   const error = `${name} must be a whole number from ${min} ${max === undefined ? 'on' : `to ${max}`}.`;
@@ -20,20 +30,20 @@ const EmployeeId = z
 
 const Connection = z.object({ connect_url: z.string() });
 const Chat = z.object({ id: z.int(), customer_id: z.int(), employee_id: z.int(), identifier: z.string() });
-const Preview = z.object({ seq: z.int(), user_id: z.int(), text: z.string(), at: Time });
+const Preview = z.object({ seq: z.int(), user_id: z.int(), text: z.string(), at: Timestamp });
 const Message = Preview.extend({ author: z.string(), id: z.string().optional() });
 export type Message = z.infer<typeof Message>;
 
-const Overview = z.object({
+const ChatOverview = z.object({
   id: z.int(),
   identifier: z.string(),
-  with: Names.extend({ id: z.int() }).nullable().describe('Null while the user cannot be looked up.'),
+  with: PersonNames.extend({ id: z.int() }).nullable().describe('Null while the user cannot be looked up.'),
   last: Preview.nullable(),
   unread: z.int(),
 });
-export type Overview = z.infer<typeof Overview>;
+export type ChatOverview = z.infer<typeof ChatOverview>;
 
-const list = { auth: 'required', input: listOf('chat'), output: z.array(Chat) } as const;
+const list = { auth: 'required', input: listQuerySchema('chat'), output: z.array(Chat) } as const;
 
 /** Messages are sent over the WebSocket at `connect_url`. */
 export const ChatApi = defineApi(
@@ -65,7 +75,7 @@ export const ChatApi = defineApi(
       http: 'GET /chats/overview',
       auth: 'required',
       input: z.object({ offset: whole('offset', 0).default(0) }),
-      output: z.array(Overview),
+      output: z.array(ChatOverview),
     },
     messages: {
       http: 'GET /chats/messages',
@@ -85,7 +95,7 @@ export const ChatApi = defineApi(
       input: z.object({ seq: whole('seq', 0), id: whole('id', 1) }),
       errors: notFound,
     },
-    status,
+    status: statusOperation,
   },
-  { prefix: '/chat', errorBody: Detail },
+  { prefix: '/chat', errorBody: ErrorDetailBody },
 );

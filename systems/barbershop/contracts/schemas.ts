@@ -16,13 +16,13 @@ export const Id = urlParameter(z.string().transform(parseId));
 export const ById = z.object({ id: Id });
 
 /** The query of a list, which continues after an id. */
-export const listOf = (noun: string) =>
+export const listQuerySchema = (noun: string) =>
   z.object({ after: Id.refine((id) => id > 0, `after must be the id of a ${noun}.`).default(0) });
 
-export const Time = z.string().meta({ format: 'date-time' });
-export const Names = z.object({ first_name: z.string(), last_name: z.string() });
-export const Info = z.object({ message: z.string() });
-export const Detail = z.object({ detail: z.string() });
+export const Timestamp = z.string().meta({ format: 'date-time' });
+export const PersonNames = z.object({ first_name: z.string(), last_name: z.string() });
+export const MessageBody = z.object({ message: z.string() });
+export const ErrorDetailBody = z.object({ detail: z.string() });
 
 export const notFound = { not_found: { status: 404 } } as const;
-export const status = { http: 'GET /utilities/status', status: 202, output: Info } as const;
+export const statusOperation = { http: 'GET /utilities/status', status: 202, output: MessageBody } as const;

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { Barbershop } from '../testing/barbershop.ts';
 import { demo } from './demo.ts';
-import { Guest, type Person } from './guest.ts';
-import { send } from './request.ts';
+import { DemoClient, type DemoUser } from './guest.ts';
+import { sendJsonRequest } from './request.ts';
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 90_000 });
 
@@ -25,27 +25,30 @@ async function start(): Promise<string[]> {
 }
 
 const barbers = async () =>
-  (await send(gateway, 'GET', '/authen/users/list/employee')) as { first_name: string; rating: string }[];
+  (await sendJsonRequest(gateway, 'GET', '/authen/users/list/employee')) as {
+    first_name: string;
+    rating: string;
+  }[];
 
-it.each<Person>([
+it.each<DemoUser>([
   { ...owner, username: 'anna', user_type: 'customer' },
   { ...owner, username: 'ben', user_type: 'employee' },
 ])('the demo adds nothing when a real user already has the name $username', async (person) => {
-  const other = await Guest.signUp(gateway, person);
+  const other = await DemoClient.signUp(gateway, person);
   const before = await barbers();
   expect(await start()).toEqual([
     'The barbershop has users of its own already, so no user is added to try it as.',
   ]);
   expect(await barbers()).toEqual(before);
-  const carl = send(gateway, 'POST', '/authen/authen/signin', { username: 'carl', password });
+  const carl = sendJsonRequest(gateway, 'POST', '/authen/authen/signin', { username: 'carl', password });
   await expect(carl).rejects.toThrow('Invalid credentials.');
   await other.send('DELETE', `/authen/users/delete/${other.id}`);
 });
 
 /** Returns the chats and messages that `username` sees. */
 async function seenBy(username: string): Promise<unknown[]> {
-  const guest = await Guest.signIn(gateway, { username, password } as Person);
-  const chats = (await guest?.send('GET', '/chat/chats/overview')) as { id: number; with: Person }[];
+  const guest = await DemoClient.signIn(gateway, { username, password } as DemoUser);
+  const chats = (await guest?.send('GET', '/chat/chats/overview')) as { id: number; with: DemoUser }[];
   return Promise.all(
     chats.map(async ({ id, with: { first_name } }) => {
       const messages = await guest?.send('GET', `/chat/chats/messages?id=${id}`);
@@ -94,7 +97,7 @@ it('later starts complete the demo data after interrupted runs and lost response
   ]);
   expect(await start()).toEqual([expect.stringContaining('/barbershop as anna, a customer, or rosa')]);
   expect([await barbers(), await seenBy('anna'), await seenBy('carl')]).toEqual(all);
-  const rosa = await Guest.signIn(gateway, { username: 'rosa', password } as Person);
+  const rosa = await DemoClient.signIn(gateway, { username: 'rosa', password } as DemoUser);
   expect(await rosa?.send('GET', '/booking/appointments')).toMatchObject([
     { state: 'requested' },
     { state: 'confirmed' },

@@ -1,14 +1,14 @@
 import { HoldfastError } from 'holdfast';
 import type { DemoContext } from 'holdfast/topology';
-import { Guest, type Person } from './guest.ts';
+import { DemoClient, type DemoUser } from './guest.ts';
 import { addHistory } from './history.ts';
 import { retryTransient } from './persist.ts';
-import { send } from './request.ts';
+import { sendJsonRequest } from './request.ts';
 
 /** The password of all demo users. It is public, so a deployment gets them only on request. */
 const password = 'barbershop';
 
-const person = (username: string, name: string, user_type: Person['user_type']): Person => {
+const person = (username: string, name: string, user_type: DemoUser['user_type']): DemoUser => {
   const [first_name = '', last_name = ''] = name.split(' ');
   return { username, password, first_name, last_name, user_type };
 };
@@ -38,7 +38,7 @@ export async function loadDemoData(context: DemoContext): Promise<boolean> {
 
 /** Returns the ids of the barbers. Rejects with `already_exists` if the barbershop has real users. */
 async function fill(gateway: string): Promise<number[]> {
-  const signUp = (...who: Parameters<typeof person>) => Guest.signUp(gateway, person(...who));
+  const signUp = (...who: Parameters<typeof person>) => DemoClient.signUp(gateway, person(...who));
   const anna = await firstUser(gateway, person('anna', 'Anna Dunn', 'customer'));
   const carl = await signUp('carl', 'Carl Berg', 'customer');
   const rosa = await signUp('rosa', 'Rosa Marchetti', 'employee');
@@ -71,7 +71,7 @@ async function fill(gateway: string): Promise<number[]> {
 }
 
 /** Sets working hours, unless the barber has set some. */
-async function openHours(barber: Guest): Promise<void> {
+async function openHours(barber: DemoClient): Promise<void> {
   if ('week' in ((await barber.send('GET', `/booking/hours?employee_id=${barber.id}`)) as object)) return;
   const week = Object.fromEntries(
     ['mon', 'tue', 'wed', 'thu', 'fri', 'sat'].map((day) => [day, [['10:00', '18:00']]]),
@@ -91,15 +91,15 @@ function nextSaturday(): string {
  * The first demo user's existence tells later runs that the demo was started, even if other users have signed
  * up since.
  */
-async function firstUser(gateway: string, anna: Person): Promise<Guest> {
-  const known = await Guest.signIn(gateway, anna);
+async function firstUser(gateway: string, anna: DemoUser): Promise<DemoClient> {
+  const known = await DemoClient.signIn(gateway, anna);
   if (known !== undefined) return known;
-  if ((await barbersAt(gateway)).length === 0) return Guest.signUp(gateway, anna);
+  if ((await barbersAt(gateway)).length === 0) return DemoClient.signUp(gateway, anna);
   throw new HoldfastError('already_exists', 'There are other barbers already.');
 }
 
 function barbersAt(gateway: string): Promise<Barber[]> {
-  return retryTransient(() => send<Barber[]>(gateway, 'GET', '/authen/users/list/employee'));
+  return retryTransient(() => sendJsonRequest<Barber[]>(gateway, 'GET', '/authen/users/list/employee'));
 }
 
 interface Barber {

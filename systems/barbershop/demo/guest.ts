@@ -1,9 +1,9 @@
 import { HoldfastError } from 'holdfast';
 import { limits } from './limits.ts';
 import { retryTransient } from './persist.ts';
-import { send } from './request.ts';
+import { sendJsonRequest } from './request.ts';
 
-export interface Person {
+export interface DemoUser {
   readonly username: string;
   readonly password: string;
   readonly first_name: string;
@@ -11,13 +11,13 @@ export interface Person {
   readonly user_type: 'customer' | 'employee';
 }
 
-export type SignedIn = { readonly user_id: number; readonly token: string };
+export type SignInResponse = { readonly user_id: number; readonly token: string };
 
 /**
  * A client that uses the barbershop through its gateway, as the page does. It retries transient failures, and
  * does not repeat what was already done.
  */
-export class Guest {
+export class DemoClient {
   readonly id: number;
   readonly #gateway: string;
   readonly #headers: Readonly<Record<string, string>>;
@@ -26,21 +26,23 @@ export class Guest {
    * Signs up, or signs in if the account exists. Rejects with `already_exists` if the name is taken with
    * another password. `gateway` is the base URL, such as `http://127.0.0.1:8000`.
    */
-  static async signUp(gateway: string, person: Person): Promise<Guest> {
-    await unlessRefused(() => send(gateway, 'POST', '/authen/authen/signup', person));
-    const guest = await Guest.signIn(gateway, person);
+  static async signUp(gateway: string, person: DemoUser): Promise<DemoClient> {
+    await unlessRefused(() => sendJsonRequest(gateway, 'POST', '/authen/authen/signup', person));
+    const guest = await DemoClient.signIn(gateway, person);
     if (guest !== undefined) return guest;
     throw new HoldfastError('already_exists', `There is another ${person.username} already.`);
   }
 
   /** Returns undefined if no user has this name and password. */
-  static async signIn(gateway: string, { username, password }: Person): Promise<Guest | undefined> {
+  static async signIn(gateway: string, { username, password }: DemoUser): Promise<DemoClient | undefined> {
     const known = { username, password };
-    const user = await unlessRefused(() => send<SignedIn>(gateway, 'POST', '/authen/authen/signin', known));
-    return user && new Guest(gateway, user);
+    const user = await unlessRefused(() =>
+      sendJsonRequest<SignInResponse>(gateway, 'POST', '/authen/authen/signin', known),
+    );
+    return user && new DemoClient(gateway, user);
   }
 
-  private constructor(gateway: string, { user_id, token }: SignedIn) {
+  private constructor(gateway: string, { user_id, token }: SignInResponse) {
     this.#gateway = gateway;
     this.id = user_id;
     this.#headers = { authorization: `Bearer ${token}` };
@@ -52,7 +54,7 @@ export class Guest {
   }
 
   /** Resolves with an appointment that the two have, or books the free slot of that day with this index. */
-  book(barber: Guest, date: string, index: number): Promise<Appointment | undefined> {
+  book(barber: DemoClient, date: string, index: number): Promise<Appointment | undefined> {
     return retryTransient(async () => {
       const own = await this.#sendOnce<Appointment[]>('GET', '/booking/appointments');
       const known = own.find(({ employee_id }) => employee_id === barber.id);
@@ -77,7 +79,7 @@ export class Guest {
   }
 
   /** Resolves to the URL of the two users' first chat, starting one if necessary. */
-  talkTo(barber: Guest): Promise<string> {
+  talkTo(barber: DemoClient): Promise<string> {
     // A retry looks the chat up first, because it may have been created despite an error.
     return retryTransient(async () => {
       const chats = await this.#sendOnce<Chat[]>('GET', '/chat/chats/list/my');
@@ -94,7 +96,7 @@ export class Guest {
   }
 
   #sendOnce<Body>(method: string, path: string, body?: object): Promise<Body> {
-    return send(this.#gateway, method, path, body, this.#headers);
+    return sendJsonRequest(this.#gateway, method, path, body, this.#headers);
   }
 
   async #say(chat: string, texts: readonly string[]): Promise<void> {

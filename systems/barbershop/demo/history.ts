@@ -1,9 +1,9 @@
 import { keyHeader, Prng } from 'holdfast/std';
 import type { DemoContext } from 'holdfast/topology';
-import { type Batch, emptyBatch, etlPath } from '../analytics/wire.ts';
+import { emptyBatch, etlPath, type RowBatch } from '../analytics/wire.ts';
 import { limits } from './limits.ts';
 import { retryTransient } from './persist.ts';
-import { send } from './request.ts';
+import { sendJsonRequest } from './request.ts';
 
 const minuteMs = 60_000;
 const hourMs = 3_600_000;
@@ -25,7 +25,9 @@ export async function addHistory(
     if (!isSunday) for (const [rank, id] of barberIds.entries()) addDay(history, id, rank, day);
   }
   const post = (path: string, body?: object) =>
-    send(addressOf('analytics'), 'POST', `${etlPath}/${path}`, body, { [keyHeader]: clusterKey });
+    sendJsonRequest(addressOf('analytics'), 'POST', `${etlPath}/${path}`, body, {
+      [keyHeader]: clusterKey,
+    });
   // The ETL runs before the import, because if the services have new databases, it archives the existing
   // facts.
   await retryTransient(() => post('run'));
@@ -34,7 +36,7 @@ export async function addHistory(
 
 /** The same barber and day always give the same facts with the same ids, so a repeated import adds none. */
 function addDay(
-  { chats, messages, appointments }: Batch,
+  { chats, messages, appointments }: RowBatch,
   barberId: number,
   rank: number,
   day: number,

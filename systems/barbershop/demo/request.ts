@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
  * Sends a JSON request and resolves with the last line of the response body, parsed. An error response
  * rejects with a `HoldfastError`: `invalid_argument` for status 400, and `unavailable` if a retry may help.
  */
-export async function send<Body = unknown>(
+export async function sendJsonRequest<Body = unknown>(
   base: string,
   method: string,
   path: string,

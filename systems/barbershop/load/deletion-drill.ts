@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clients, DrillContext } from 'holdfast/topology';
-import { type Guest, Guests, urlsBehindGateway } from './guests.ts';
+import { Guests, type LoadUser, urlsBehindGateway } from './guests.ts';
 
 const leaverCount = 10;
 const leaveRestMs = 700;
@@ -18,7 +18,7 @@ export async function startClients({ addressOf, record }: DrillContext): Promise
   const shop = new Shop(addressOf('gateway'));
   const { barber, stayer, leavers } = await shop.fill();
   const history = new History();
-  const deleted = new Set<Guest>();
+  const deleted = new Set<LoadUser>();
   let isOver = false;
 
   const repeat = async (
@@ -33,14 +33,14 @@ export async function startClients({ addressOf, record }: DrillContext): Promise
     }
   };
 
-  const look = async (view: View, customer: Guest): Promise<boolean> => {
+  const look = async (view: View, customer: LoadUser): Promise<boolean> => {
     const startMs = performance.now();
     return history.add(customer, view, startMs, await shop.has(barber, view, customer));
   };
   const queue = [...leavers];
-  let leaver = queue[0] as Guest;
+  let leaver = queue[0] as LoadUser;
   const leave = async (): Promise<void> => {
-    leaver = queue[0] as Guest;
+    leaver = queue[0] as LoadUser;
     // 401: an earlier attempt has committed, and its response was lost.
     const { status } = await shop.send(leaver, 'DELETE', `/accounts/${leaver.id}`, [204, 401, 404]);
     if (status === 204) deleted.add(leaver);
@@ -90,7 +90,7 @@ class History {
   readonly violations = new Set<string>();
   readonly #gone = new Map<number, { readonly view: View; readonly atMs: number }>();
 
-  add({ id }: Guest, view: View, startMs: number, isThere: boolean): boolean {
+  add({ id }: LoadUser, view: View, startMs: number, isThere: boolean): boolean {
     const gone = this.#gone.get(id);
     if (!isThere && gone === undefined) this.#gone.set(id, { view, atMs: performance.now() });
     if (isThere && gone !== undefined && gone.atMs < startMs)
@@ -112,7 +112,7 @@ class Shop {
     const barber = await guests.join(`drill-${run}-barber`, 'employee');
     const hours = { time_zone: 'UTC', slot_minutes: 60, price: 1, week: { mon: [['00:00', '24:00']] } };
     await this.send(barber, 'PUT', '/booking/hours', [200], hours);
-    const customers: Guest[] = [];
+    const customers: LoadUser[] = [];
     for (let index = 0; index <= leaverCount; index++) {
       const customer = await guests.join(`drill-${run}-${index}`, 'customer');
       await guests.startChat(customer, barber);
@@ -122,10 +122,10 @@ class Shop {
       await this.send(barber, 'POST', `/booking/appointments/${body.id}/${action}`, [200]);
       customers.push(customer);
     }
-    return { barber, stayer: customers[0] as Guest, leavers: customers.slice(1) };
+    return { barber, stayer: customers[0] as LoadUser, leavers: customers.slice(1) };
   }
 
-  async has(barber: Guest, view: View, { id }: Guest): Promise<boolean> {
+  async has(barber: LoadUser, view: View, { id }: LoadUser): Promise<boolean> {
     if (view === 'account') {
       const { status } = await this.send(
         barber,
@@ -141,7 +141,13 @@ class Shop {
   }
 
   /** Rejects unless the status is one of those expected. */
-  async send({ headers }: Guest, method: string, path: string, expected: readonly number[], json?: object) {
+  async send(
+    { headers }: LoadUser,
+    method: string,
+    path: string,
+    expected: readonly number[],
+    json?: object,
+  ) {
     const init = {
       method,
       headers,

@@ -1,8 +1,8 @@
-import type { SignedIn } from '../demo/guest.ts';
-import { send } from '../demo/request.ts';
+import type { SignInResponse } from '../demo/guest.ts';
+import { sendJsonRequest } from '../demo/request.ts';
 
 /** A signed-in user who sends requests through the gateway. */
-export interface Guest {
+export interface LoadUser {
   readonly id: number;
   readonly name: string;
   readonly headers: Readonly<Record<string, string>>;
@@ -30,41 +30,48 @@ export class Guests {
     this.#chat = chat;
   }
 
-  async join(username: string, type: 'customer' | 'employee'): Promise<Guest> {
+  async join(username: string, type: 'customer' | 'employee'): Promise<LoadUser> {
     const account = { username, password: `the word of ${username}` };
     const names = { first_name: 'Drill', last_name: type, user_type: type };
-    await send(this.#authen, 'POST', '/authen/signup', { ...account, ...names });
-    const user = await send<SignedIn>(this.#authen, 'POST', '/authen/signin', account);
+    await sendJsonRequest(this.#authen, 'POST', '/authen/signup', { ...account, ...names });
+    const user = await sendJsonRequest<SignInResponse>(this.#authen, 'POST', '/authen/signin', account);
     return { id: user.user_id, name: username, headers: { authorization: `Bearer ${user.token}` } };
   }
 
   /** Starts a chat between the two users and resolves to its WebSocket URL. */
-  async startChat({ headers }: Guest, employee: Guest): Promise<string> {
+  async startChat({ headers }: LoadUser, employee: LoadUser): Promise<string> {
     const path = `/chats/start?employee_id=${employee.id}`;
-    return (await send<{ connect_url: string }>(this.#chat, 'POST', path, undefined, headers)).connect_url;
+    return (await sendJsonRequest<{ connect_url: string }>(this.#chat, 'POST', path, undefined, headers))
+      .connect_url;
   }
 
-  async rate({ headers }: Guest, employee: Guest, rating: number): Promise<void> {
+  async rate({ headers }: LoadUser, employee: LoadUser, rating: number): Promise<void> {
     const path = `/users/patch/rating?user_id=${employee.id}&new_rating=${rating}`;
-    await send(this.#authen, 'PATCH', path, undefined, headers);
+    await sendJsonRequest(this.#authen, 'PATCH', path, undefined, headers);
   }
 
-  async ratingOf({ id }: Guest): Promise<number> {
+  async ratingOf({ id }: LoadUser): Promise<number> {
     const path = `/users/list/employee?after=${id - 1}`;
-    const listed = await send<{ id: number; rating: string }[]>(this.#authen, 'GET', path);
+    const listed = await sendJsonRequest<{ id: number; rating: string }[]>(this.#authen, 'GET', path);
     return Number(listed.find((each) => each.id === id)?.rating);
   }
 
   /** Lists a user's chats, which makes chat use its user cache. */
-  async viewChats({ headers }: Guest): Promise<void> {
-    await send(this.#chat, 'GET', '/chats/overview', undefined, headers);
+  async viewChats({ headers }: LoadUser): Promise<void> {
+    await sendJsonRequest(this.#chat, 'GET', '/chats/overview', undefined, headers);
   }
 
   /** Deletes a user, and with it the user's chats. */
-  async leave({ id, headers }: Guest): Promise<void> {
-    const chats = await send<{ id: number }[]>(this.#chat, 'GET', '/chats/list/my', undefined, headers);
+  async leave({ id, headers }: LoadUser): Promise<void> {
+    const chats = await sendJsonRequest<{ id: number }[]>(
+      this.#chat,
+      'GET',
+      '/chats/list/my',
+      undefined,
+      headers,
+    );
     for (const chat of chats)
-      await send(this.#chat, 'DELETE', `/chats/delete/${chat.id}`, undefined, headers);
-    await send(this.#authen, 'DELETE', `/users/delete/${id}`, undefined, headers);
+      await sendJsonRequest(this.#chat, 'DELETE', `/chats/delete/${chat.id}`, undefined, headers);
+    await sendJsonRequest(this.#authen, 'DELETE', `/users/delete/${id}`, undefined, headers);
   }
 }

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { describeError } from 'holdfast/std';
 import type { DrillContext } from 'holdfast/topology';
-import type { Guest, Guests } from './guests.ts';
+import type { Guests, LoadUser } from './guests.ts';
 
 const restMs = 150;
 
@@ -11,13 +11,13 @@ const restMs = 150;
  */
 export function startRatings(
   guests: Guests,
-  pairs: readonly (readonly Guest[])[],
+  pairs: readonly (readonly LoadUser[])[],
   record: DrillContext['record'],
 ): () => Promise<readonly string[]> {
   let isOver = false;
   const stale: string[] = [];
 
-  const visit = async ([customer, employee]: readonly Guest[]): Promise<void> => {
+  const visit = async ([customer, employee]: readonly LoadUser[]): Promise<void> => {
     if (customer === undefined || employee === undefined) return;
     /** The last acknowledged rating, and those whose outcome is unknown: they may take effect at any time. */
     let acknowledged = 0;

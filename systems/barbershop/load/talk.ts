@@ -1,16 +1,16 @@
 import { setTimeout } from 'node:timers/promises';
 import { RecordingChatClient } from './chatter.ts';
 import { type ChatViolations, findChatViolations } from './flaws.ts';
-import type { Guest } from './guests.ts';
+import type { LoadUser } from './guests.ts';
 import { RetryingSender } from './persistent.ts';
 
 const finishMaxMs = 120_000;
 
-export interface TalkOptions {
+export interface ChatClientsOptions {
   /** The chat's WebSocket URL. */
   readonly url: string;
   /** The users, each of whom sends on all of their connections. */
-  readonly guests: readonly Guest[];
+  readonly guests: readonly LoadUser[];
   readonly connectionsEach: number;
   /** Pause between an acknowledgement and the next message. */
   readonly restMs: number;
@@ -35,15 +35,15 @@ interface Speaker {
 
 /** The clients of one chat. They send messages until it ends, and reconnect when they are disconnected. */
 export class ChatClients {
-  readonly guests: readonly Guest[];
-  readonly #options: TalkOptions;
+  readonly guests: readonly LoadUser[];
+  readonly #options: ChatClientsOptions;
   readonly #speakers: readonly Speaker[];
   readonly #running: Promise<unknown>;
   /** The position in the chat of each acknowledged message, by its id. */
   readonly #places = new Map<string, number>();
   #isOver = false;
 
-  constructor(options: TalkOptions) {
+  constructor(options: ChatClientsOptions) {
     const { url, guests, connectionsEach } = options;
     this.guests = guests;
     this.#options = options;

@@ -5,15 +5,15 @@ import { Store } from './store.ts';
 const base = import.meta.env.BASE_URL.replace(/\/$/, '');
 const read = (): string => location.pathname.slice(base.length).replace(/\/+$/, '') || '/';
 
-export const address: Store<string> = new Store(read());
+export const currentRoute: Store<string> = new Store(read());
 
-addEventListener('popstate', () => address.set(read()));
+addEventListener('popstate', () => currentRoute.set(read()));
 
 export const hrefOf = (path: string): string => base + path;
 
 export function navigate(path: string, options: { readonly replace?: boolean } = {}): void {
-  if (path === address.value) return;
+  if (path === currentRoute.value) return;
   if (options.replace) history.replaceState(null, '', hrefOf(path));
   else history.pushState(null, '', hrefOf(path));
-  address.set(read());
+  currentRoute.set(read());
 }

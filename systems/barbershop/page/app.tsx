@@ -1,11 +1,11 @@
 import { useEffect } from 'react';
 import { Account } from './account/account.tsx';
-import { address, navigate } from './address.ts';
+import { currentRoute, navigate } from './address.ts';
 import { Appointments } from './appointments/appointments.tsx';
 import { WorkingHours } from './appointments/hours.tsx';
 import { Booking } from './appointments/slots.tsx';
 import { Barbers } from './barbers/barbers.tsx';
-import { Unread } from './chats/chat-list.tsx';
+import { UnreadBadge } from './chats/chat-list.tsx';
 import { chats, refreshChats } from './chats/chats.ts';
 import { ChatsView } from './chats/chats-view.tsx';
 import { Dashboard } from './dashboard/dashboard.tsx';
@@ -31,7 +31,7 @@ const allPlaces = {
 } as const;
 
 function Inside({ session: current }: { readonly session: Session }) {
-  const path = useStore(address);
+  const path = useStore(currentRoute);
   const places = Object.entries(allPlaces).filter(
     ([to]) => to !== '/dashboard' || current.userType !== 'customer',
   );
@@ -56,7 +56,7 @@ function Inside({ session: current }: { readonly session: Session }) {
           {places.map(([to, name]) => (
             <Link key={to} to={to} aria-current={place === to ? 'page' : undefined}>
               {name}
-              {to === '/chats' && <Unread count={unread} max={99} />}
+              {to === '/chats' && <UnreadBadge count={unread} max={99} />}
             </Link>
           ))}
         </nav>

@@ -8,7 +8,7 @@ import {
   useId,
   useState,
 } from 'react';
-import { problemOf } from './session/problems.ts';
+import { userMessageOf } from './session/problems.ts';
 
 interface FormState {
   readonly isBusy: boolean;
@@ -40,7 +40,7 @@ export function Form({ send, children }: FormProps) {
     } catch (error) {
       const fields = error instanceof InvalidInput ? error.fields : [];
       const first = form.elements.namedItem(fields[0]?.field ?? '') as HTMLElement | null;
-      setErrors({ fields, problem: first ? 'Please correct the marked fields.' : problemOf(error) });
+      setErrors({ fields, problem: first ? 'Please correct the marked fields.' : userMessageOf(error) });
       first?.focus();
     } finally {
       setBusy(false);
@@ -81,11 +81,11 @@ export function Field({ label, ...input }: FieldProps) {
 }
 
 /** The submit button, with the form-level error above it. */
-export function Submit({ children }: { readonly children: string }) {
+export function SubmitButton({ children }: { readonly children: string }) {
   const { isBusy, problem } = use(State);
   return (
     <>
-      <Problem>{problem}</Problem>
+      <ErrorMessage>{problem}</ErrorMessage>
       <button type="submit" className="main" aria-disabled={isBusy} data-busy={isBusy || undefined}>
         {children}
       </button>
@@ -94,7 +94,7 @@ export function Submit({ children }: { readonly children: string }) {
 }
 
 /** A live region for an error message. It is there while empty, so that screen readers announce the text. */
-export const Problem = ({ children }: { readonly children: ReactNode }) => (
+export const ErrorMessage = ({ children }: { readonly children: ReactNode }) => (
   <p className="problem" role="alert">
     {children}
   </p>

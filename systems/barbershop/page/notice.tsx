@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 import { BarberPole } from './pole.tsx';
-import type { Loaded } from './use-loaded.ts';
+import type { LoadState } from './use-loaded.ts';
 
 interface NoticeProps {
   /** A loading state, which is shown only if it lasts. */
@@ -19,7 +19,13 @@ export function Notice({ waits = false, children }: NoticeProps) {
 }
 
 /** Says that something could not be loaded, and offers to try again. */
-export function Failure({ retry, children }: { readonly retry: () => void; readonly children: ReactNode }) {
+export function LoadFailure({
+  retry,
+  children,
+}: {
+  readonly retry: () => void;
+  readonly children: ReactNode;
+}) {
   return (
     <Notice>
       <p>{children}</p>
@@ -31,7 +37,13 @@ export function Failure({ retry, children }: { readonly retry: () => void; reado
 }
 
 /** Stands in for something that is not loaded yet. */
-export function Pending({ what, loaded }: { readonly what: string; readonly loaded: Loaded<unknown> }) {
+export function LoadingPlaceholder({
+  what,
+  loaded,
+}: {
+  readonly what: string;
+  readonly loaded: LoadState<unknown>;
+}) {
   if (!loaded.hasFailed) return <Notice waits>Loading {what} …</Notice>;
-  return <Failure retry={loaded.reload}>Could not load {what}.</Failure>;
+  return <LoadFailure retry={loaded.reload}>Could not load {what}.</LoadFailure>;
 }

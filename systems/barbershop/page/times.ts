@@ -5,12 +5,12 @@ const day = new Intl.DateTimeFormat(undefined, { weekday: 'long', day: 'numeric'
 const shortDay = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'short' });
 const relative = new Intl.RelativeTimeFormat(undefined, { numeric: 'auto' });
 
-export const timeOf = (at: Date): string => time.format(at);
+export const formatTime = (at: Date): string => time.format(at);
 
 export const isSameDay = (one: Date, other: Date): boolean => one.toDateString() === other.toDateString();
 
 /** Formats a day as `today`, `yesterday` or `Monday, 3 March`. */
-export function dayOf(at: Date): string {
+export function formatDay(at: Date): string {
   const now = new Date();
   const yesterday = new Date(now);
   yesterday.setDate(now.getDate() - 1);

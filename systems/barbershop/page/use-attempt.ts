@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { problemOf } from './session/problems.ts';
+import { userMessageOf } from './session/problems.ts';
 
 /** Returns why the last attempt failed, and a function that makes one unless another is in flight. */
 export function useAttempt(): [string, (work: () => Promise<unknown>) => Promise<void>] {
@@ -12,7 +12,7 @@ export function useAttempt(): [string, (work: () => Promise<unknown>) => Promise
     try {
       await work();
     } catch (error) {
-      setProblem(problemOf(error));
+      setProblem(userMessageOf(error));
     } finally {
       setBusy(false);
     }

@@ -1,6 +1,6 @@
 import { useCallback, useEffect, useRef, useState } from 'react';
 
-export interface Loaded<Value> {
+export interface LoadState<Value> {
   /** Undefined until it has loaded. */
   readonly value: Value | undefined;
   readonly hasFailed: boolean;
@@ -11,8 +11,11 @@ export interface Loaded<Value> {
  * Returns the result of `load`, which must be a stable function, and reloads it every `refreshMs` if that is
  * given. The old value stays during a reload.
  */
-export function useLoaded<Value>(load: () => Promise<Value>, refreshMs?: number): Loaded<Value> {
-  const [state, setState] = useState<Omit<Loaded<Value>, 'reload'>>({ value: undefined, hasFailed: false });
+export function useLoaded<Value>(load: () => Promise<Value>, refreshMs?: number): LoadState<Value> {
+  const [state, setState] = useState<Omit<LoadState<Value>, 'reload'>>({
+    value: undefined,
+    hasFailed: false,
+  });
   // A slow response to an earlier `load` must not replace that of the current one.
   const current = useRef(load);
   const reload = useCallback(() => {

@@ -3,26 +3,26 @@ import {
   anonymousHeaders,
   badCredentials,
   errorBody,
-  expectRows,
+  expectResponses,
   noCredentials,
   notAllowed,
 } from './rows.ts';
-import { names, password, type Stage, signUpAndSignIn } from './stage.ts';
+import { type BarbershopFixture, signUpAndSignIn, testPassword, testUserNames } from './stage.ts';
 
 const unknown = errorBody('User not found.');
 const tooLong = (length: number) => [`Ensure this field has no more than ${length} characters.`];
 const rate = (user: unknown, rating: unknown) => `/users/patch/rating?user_id=${user}&new_rating=${rating}`;
 
 /** Tests authen through the gateway, with tokens or, in lab mode, with X-User. */
-export function authenAtGateway(stage: () => Stage): void {
+export function authenAtGateway(stage: () => BarbershopFixture): void {
   it('signs users up and in, with validation errors', () => signsPeopleUp(stage()));
   it('serves every authen route to a signed-in user', () => answersUsers(stage()));
   it('refuses anonymous authen requests, except in lab mode', () => knowsNobody(stage()));
   it('treats SQL and script in user fields as plain text', () => takesTexts(stage()));
 }
 
-async function signsPeopleUp(stage: Stage): Promise<void> {
-  const dora = { username: 'dora', password, ...names };
+async function signsPeopleUp(stage: BarbershopFixture): Promise<void> {
+  const dora = { username: 'dora', password: testPassword, ...testUserNames };
   const required = ['This field is required.'];
   const all = { username: required, password: required, first_name: required, last_name: required };
   const long = {
@@ -39,13 +39,13 @@ async function signsPeopleUp(stage: Stage): Promise<void> {
     last_name: tooLong(16),
     type: ['"admin" is not a valid choice: customer or employee.'],
   };
-  const unquoted = `{"username":"dora","password":${password}}`;
+  const unquoted = `{"username":"dora","password":${testPassword}}`;
   const invalid = errorBody('Invalid credentials.');
   const noText = [400, { password: ['This must be a text.'] }] as const;
-  await expectRows(stage, '/authen', {}, [
+  await expectResponses(stage, '/authen', {}, [
     ['POST', '/authen/signup', 400, all, {}],
     ['POST', '/authen/signup', 400, problems, long],
-    ['POST', '/authen/signup', ...noText, { ...dora, password: [password] }],
+    ['POST', '/authen/signup', ...noText, { ...dora, password: [testPassword] }],
     ['POST', '/authen/signup', 201, errorBody('Successfully registered.'), dora],
     ['POST', '/authen/signup', 400, { username: ['A user with this username already exists.'] }, dora],
     ['POST', '/authen/signin', 200, { user_id: expect.any(Number), token: expect.any(String) }, dora],
@@ -56,15 +56,15 @@ async function signsPeopleUp(stage: Stage): Promise<void> {
   ]);
 }
 
-async function answersUsers(stage: Stage): Promise<void> {
+async function answersUsers(stage: BarbershopFixture): Promise<void> {
   const { anna, carl, isLab } = stage;
   const emil = await signUpAndSignIn(stage, 'emil', { type: 'employee' });
-  const listed = { id: emil.id, ...names, rating: '4.5' };
+  const listed = { id: emil.id, ...testUserNames, rating: '4.5' };
   const inFull = { ...listed, username: 'emil', user_type: 'employee' };
   const message = expect.stringMatching(
     /^The instance of authenService running on 127\.0\.0\.1:\d+ is alive!$/,
   );
-  await expectRows(stage, '/authen', anna.headers, [
+  await expectResponses(stage, '/authen', anna.headers, [
     ['PATCH', '/users/patch/rating', 400, errorBody('Both user_id and new_rating are required.')],
     ['PATCH', rate(emil.id, 'x'), 400, errorBody('Rating must be a valid number.')],
     ['PATCH', rate(emil.id, 5.1), 400, errorBody('Rating must be between 0 and 5.')],
@@ -80,21 +80,21 @@ async function answersUsers(stage: Stage): Promise<void> {
     ],
     ['GET', '/utilities/check', 400, errorBody('user_id to check was not provided.')],
     ['GET', '/utilities/check?user_id=999999', 400, unknown],
-    ['GET', `/utilities/check?user_id=${emil.id}`, 200, { ...names, user_type: 'employee' }],
+    ['GET', `/utilities/check?user_id=${emil.id}`, 200, { ...testUserNames, user_type: 'employee' }],
     ['GET', '/utilities/status', 202, { message }],
     ['POST', '/authen/refresh', 200, { user_id: anna.id, token: expect.any(String) }],
     ['DELETE', '/users/delete/999999', 404, unknown],
   ]);
   // In lab mode any user may delete any other.
   if (!isLab) {
-    await expectRows(stage, '/authen', anna.headers, [
+    await expectResponses(stage, '/authen', anna.headers, [
       ['DELETE', `/users/delete/${emil.id}`, ...notAllowed],
     ]);
   }
   const ownRating = isLab
     ? ([200, expect.any(Object)] as const)
     : ([403, errorBody('You cannot rate yourself.')] as const);
-  await expectRows(stage, '/authen', emil.headers, [
+  await expectResponses(stage, '/authen', emil.headers, [
     ['PATCH', rate(emil.id, 5), ...ownRating],
     ['DELETE', `/users/delete/${emil.id}`, 204, undefined],
     ['DELETE', `/users/delete/${emil.id}`, ...(isLab ? ([404, unknown] as const) : badCredentials)],
@@ -103,12 +103,12 @@ async function answersUsers(stage: Stage): Promise<void> {
   ]);
 }
 
-async function knowsNobody(stage: Stage): Promise<void> {
+async function knowsNobody(stage: BarbershopFixture): Promise<void> {
   const fred = await signUpAndSignIn(stage, 'fred', { type: 'employee' });
   for (const nobody of anonymousHeaders(stage)) {
     const open = (status: number, body: unknown) =>
       stage.isLab ? ([status, body] as const) : noCredentials;
-    await expectRows(stage, '/authen', nobody, [
+    await expectResponses(stage, '/authen', nobody, [
       ['GET', '/users/list/all', ...open(200, expect.any(Array))],
       ['GET', `/utilities/check?user_id=${fred.id}`, ...open(200, expect.any(Object))],
       ['PATCH', rate(fred.id, 1), ...open(200, expect.any(Object))],
@@ -120,15 +120,21 @@ async function knowsNobody(stage: Stage): Promise<void> {
   }
 }
 
-async function takesTexts(stage: Stage): Promise<void> {
+async function takesTexts(stage: BarbershopFixture): Promise<void> {
   const given = { first_name: '<script>a()', last_name: `'); DROP TABLE--` };
   const { id } = await signUpAndSignIn(stage, `"' OR 1=1 --<b>`, { ...given, type: 'employee' });
   const { text, headers } = await stage.shop.ask('GET', '/authen/users/list/employee');
   expect(headers.get('content-type')).toMatch(/^application\/json/);
   expect(JSON.parse(text)).toContainEqual({ id, ...given, rating: '0.0' });
   const sql = encodeURIComponent(`${id} OR 1=1; DROP TABLE users --`);
-  await expectRows(stage, '/authen', stage.anna.headers, [
-    ['POST', '/authen/signin', 400, errorBody('Invalid credentials.'), { username: `anna' --`, password }],
+  await expectResponses(stage, '/authen', stage.anna.headers, [
+    [
+      'POST',
+      '/authen/signin',
+      400,
+      errorBody('Invalid credentials.'),
+      { username: `anna' --`, password: testPassword },
+    ],
     ['PATCH', rate(sql, 1), 404, unknown],
     ['PATCH', rate(id, sql), 400, errorBody('Rating must be a valid number.')],
     ['GET', `/utilities/check?user_id=${sql}`, 400, unknown],

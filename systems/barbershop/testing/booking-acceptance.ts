@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
-import { allDayHours, at, bookingShortcuts, date } from './booking.ts';
-import { password, type Stage, signIn } from './stage.ts';
+import { allDayHours, bookingDate, bookingShortcuts, bookingTimeAt } from './booking.ts';
+import { type BarbershopFixture, signIn, testPassword } from './stage.ts';
 import { visibilityAcceptance } from './visibility-acceptance.ts';
 
 /** Appointments and account deletion through the gateway. Barbers must have 4 s to confirm. */
-export function bookingAcceptance(stage: () => Pick<Stage, 'shop' | 'isLab'>): void {
+export function bookingAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>): void {
   const shop = bookingShortcuts(stage);
   const timeout = 60_000;
   visibilityAcceptance(stage);
@@ -32,18 +32,19 @@ export function bookingAcceptance(stage: () => Pick<Stage, 'shop' | 'isLab'>): v
 }
 
 type Shop = ReturnType<typeof bookingShortcuts>;
-const notice = (state: string, hour: number): string => `Appointment ${state}: ${date} ${hour}:00 (UTC).`;
+const notice = (state: string, hour: number): string =>
+  `Appointment ${state}: ${bookingDate} ${hour}:00 (UTC).`;
 const patience = { timeout: 15_000 };
 
 async function confirms({ newUser, newBarber, book, act, free, get, said, reaches }: Shop): Promise<void> {
   const anna = await newUser();
   const ben = await newBarber();
-  const { status, body } = await book(anna, ben, `${date}T12:00:00+02:00`);
+  const { status, body } = await book(anna, ben, `${bookingDate}T12:00:00+02:00`);
   const shown = {
     employee_id: ben.id,
     customer_id: anna.id,
-    starts_at: at(10),
-    ends_at: at(11),
+    starts_at: bookingTimeAt(10),
+    ends_at: bookingTimeAt(11),
     price: 15,
   };
   expect([status, body]).toEqual([
@@ -57,7 +58,7 @@ async function confirms({ newUser, newBarber, book, act, free, get, said, reache
   await reaches(body.transaction_id, 'committed');
   expect(await free(anna, ben)).toHaveLength(23);
   expect((await act(anna, body, 'cancel')).body.state).toBe('cancelled');
-  expect(await free(anna, ben)).toContain(at(10));
+  expect(await free(anna, ben)).toContain(bookingTimeAt(10));
   await expect
     .poll(() => said(ben), patience)
     .toEqual(['requested', 'confirmed', 'cancelled'].map((state) => notice(state, 10)));
@@ -65,7 +66,7 @@ async function confirms({ newUser, newBarber, book, act, free, get, said, reache
     [15, 'complete'],
     [9, 'no-show'],
   ] as const) {
-    const next = (await book(anna, ben, at(hour))).body;
+    const next = (await book(anna, ben, bookingTimeAt(hour))).body;
     await act(ben, next, 'confirm');
     expect([(await act(ben, next, action)).status, (await act(anna, next, 'cancel')).status]).toEqual([
       200, 409,
@@ -82,18 +83,18 @@ async function refuses({ newUser, newBarber, book, act, ask, free }: Shop): Prom
   const anna = await newUser();
   const carl = await newUser();
   const ben = await newBarber();
-  const taken = (await book(anna, ben, at(10))).body;
+  const taken = (await book(anna, ben, bookingTimeAt(10))).body;
   await act(ben, taken, 'confirm');
   await ask(ben, 'PUT', '/booking/hours', { ...allDayHours, slot_minutes: 30 });
   expect(await free(anna, ben)).toHaveLength(46);
   const responses = [
-    [409, book(carl, ben, `${date}T10:30:00Z`)],
-    [400, book(carl, ben, `${date}T12:10:00Z`)],
+    [409, book(carl, ben, `${bookingDate}T10:30:00Z`)],
+    [400, book(carl, ben, `${bookingDate}T12:10:00Z`)],
     [400, book(carl, ben, '2020-01-06T10:00:00Z')],
-    [400, book(carl, ben, `${date}T12:00:00`)],
-    [404, book(carl, anna, at(12))],
-    [404, book(carl, { id: 2 ** 40 }, at(12))],
-    [403, book(ben, ben, at(12))],
+    [400, book(carl, ben, `${bookingDate}T12:00:00`)],
+    [404, book(carl, anna, bookingTimeAt(12))],
+    [404, book(carl, { id: 2 ** 40 }, bookingTimeAt(12))],
+    [403, book(ben, ben, bookingTimeAt(12))],
     [404, act(carl, taken, 'cancel')],
     [403, ask(anna, 'PUT', '/booking/hours', allDayHours)],
     [400, ask(ben, 'PUT', '/booking/hours', { ...allDayHours, time_zone: 'Mars/Olympus' })],
@@ -113,10 +114,10 @@ async function refuses({ newUser, newBarber, book, act, ask, free }: Shop): Prom
 async function releases({ newUser, newBarber, book, act, free, get, said, reaches }: Shop): Promise<void> {
   const anna = await newUser();
   const ben = await newBarber();
-  const declined = (await book(anna, ben, at(10))).body;
+  const declined = (await book(anna, ben, bookingTimeAt(10))).body;
   await act(ben, declined, 'decline');
   await reaches(declined.transaction_id, 'aborted');
-  const expired = (await book(anna, ben, at(10))).body;
+  const expired = (await book(anna, ben, bookingTimeAt(10))).body;
   await reaches(expired.transaction_id, 'aborted');
   expect(await get(ben, '/booking/appointments')).toMatchObject([
     { state: 'expired' },
@@ -132,7 +133,7 @@ async function releases({ newUser, newBarber, book, act, free, get, said, reache
 async function hasOneWinner({ newUser, newBarber, book }: Shop): Promise<void> {
   const [ben, ...customers] = await Promise.all([newBarber(), newUser(), newUser(), newUser(), newUser()]);
   const responses = await Promise.all(
-    customers.flatMap((each) => Array.from({ length: 50 }, () => book(each, ben, at(10)))),
+    customers.flatMap((each) => Array.from({ length: 50 }, () => book(each, ben, bookingTimeAt(10)))),
   );
   const outcomes = responses.map(({ status, body }) => `${status} ${body.detail ?? body.state}`).sort();
   expect(outcomes).toEqual(['201 requested', ...Array(199).fill('409 This slot is taken.')]);
@@ -153,7 +154,7 @@ async function deletesAtOnce({
   const url = (await ask(anna, 'POST', `/chat/chats/start?employee_id=${ben.id}`)).body.connect_url;
   const member = new RecordingChatClient(url, ben.headers);
   await member.hears('has joined');
-  const appointment = (await book(anna, ben, at(10))).body;
+  const appointment = (await book(anna, ben, bookingTimeAt(10))).body;
   await act(ben, appointment, 'confirm');
   await member.hears(`Barbershop : ${notice('confirmed', 10)}`);
   const remove = (key: string) =>
@@ -205,7 +206,7 @@ async function deletesLater({
 }: Shop): Promise<void> {
   const anna = await newUser();
   const ben = await newBarber();
-  const appointment = (await book(anna, ben, at(10))).body;
+  const appointment = (await book(anna, ben, bookingTimeAt(10))).body;
   await act(ben, appointment, 'confirm');
   await reaches(appointment.transaction_id, 'committed');
   const seen = async () => ({
@@ -222,10 +223,15 @@ async function deletesLater({
   await reaches(id, 'waiting');
   expect(await seen()).toEqual({ isListed: false, said: 0, chats: 0, appointments: 1 });
   expect(
-    (await ask(undefined, 'POST', '/authen/authen/signin', { username: ben.username, password })).status,
+    (
+      await ask(undefined, 'POST', '/authen/authen/signin', {
+        username: ben.username,
+        password: testPassword,
+      })
+    ).status,
   ).toBe(200);
   expect(await get(ben, '/authen/authen/deletions')).toMatchObject([{ transaction_id: id }]);
-  expect((await book(anna, ben, at(12))).status).toBe(404);
+  expect((await book(anna, ben, bookingTimeAt(12))).status).toBe(404);
   expect((await ask(anna, 'POST', `/chat/chats/start?employee_id=${ben.id}`)).status).toBe(404);
   expect((await ask(anna, 'POST', `/transactions/${id}/cancel`)).status).toBe(403);
   expect((await ask(ben, 'POST', `/transactions/${id}/cancel`)).status).toBe(202);
@@ -243,7 +249,7 @@ async function leavesNoOrphan({ newUser, newBarber, book, ask, get, reaches }: S
     const create = async (hour: number) => {
       await new Promise((resolve) => setTimeout(resolve, 10 * hour));
       await (round > 0 && hour % 2 === 1
-        ? book(anna, ben, at(hour))
+        ? book(anna, ben, bookingTimeAt(hour))
         : ask(anna, 'POST', `/chat/chats/start?employee_id=${ben.id}`));
     };
     const remove = (query: string) => ask(anna, 'DELETE', `/accounts/${anna.id}${query}`);
@@ -271,7 +277,7 @@ async function erasesAfterPlainDelete({
 }: Shop): Promise<void> {
   const anna = await newUser();
   const ben = await newBarber();
-  const { body } = await book(anna, ben, at(10));
+  const { body } = await book(anna, ben, bookingTimeAt(10));
   expect((await ask(anna, 'DELETE', `/authen/users/delete/${anna.id}`)).status).toBe(204);
   await expect.poll(() => get(ben, '/booking/appointments'), patience).toEqual([]);
   await reaches(body.transaction_id, 'aborted');
@@ -280,7 +286,7 @@ async function erasesAfterPlainDelete({
 
 async function survivesOutage(
   { newUser, newBarber, ask, get, reaches }: Shop,
-  place: Pick<Stage, 'shop' | 'isLab'>,
+  place: Pick<BarbershopFixture, 'shop' | 'isLab'>,
 ): Promise<void> {
   const anna = await newUser();
   const ben = await newBarber();
@@ -303,7 +309,10 @@ async function survivesOutage(
   expect((await ask(admin, 'POST', `/transactions/${body.transaction_id}/cancel`)).status).toBe(409);
 }
 
-async function keepsTimer({ newUser, ask, reaches }: Shop, { shop }: Pick<Stage, 'shop'>): Promise<void> {
+async function keepsTimer(
+  { newUser, ask, reaches }: Shop,
+  { shop }: Pick<BarbershopFixture, 'shop'>,
+): Promise<void> {
   const anna = await newUser();
   const { body } = await ask(anna, 'DELETE', `/accounts/${anna.id}?mode=saga&grace_s=${30 * 86_400}`);
   await reaches(body.transaction_id, 'waiting');

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { type Stage, signUpAndSignIn, type User } from './stage.ts';
+import { type BarbershopFixture, signUpAndSignIn, type User } from './stage.ts';
 
 const weekdays = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
 export const allDayHours = {
@@ -8,8 +8,9 @@ export const allDayHours = {
   price: 15,
   week: Object.fromEntries(weekdays.map((day) => [day, [['00:00', '24:00']]])),
 };
-export const date = new Date(Date.now() + 3 * 86_400_000).toISOString().slice(0, 10);
-export const at = (hour: number): string => `${date}T${String(hour).padStart(2, '0')}:00:00.000Z`;
+export const bookingDate = new Date(Date.now() + 3 * 86_400_000).toISOString().slice(0, 10);
+export const bookingTimeAt = (hour: number): string =>
+  `${bookingDate}T${String(hour).padStart(2, '0')}:00:00.000Z`;
 
 // biome-ignore lint/suspicious/noExplicitAny: tests compare whole bodies
 type Body = any;
@@ -17,7 +18,7 @@ type Body = any;
 let count = 0;
 
 /** Returns shortcuts for booking and deletion requests through the gateway. */
-export function bookingShortcuts(stage: () => Pick<Stage, 'shop' | 'isLab'>) {
+export function bookingShortcuts(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>) {
   async function ask(by: User | undefined, method: string, path: string, body?: object, headers = {}) {
     const response = await fetch(`http://${stage().shop.gateway}${path}`, {
       method,
@@ -54,7 +55,7 @@ export function bookingShortcuts(stage: () => Pick<Stage, 'shop' | 'isLab'>) {
     act: (by: User, { id }: { id: number }, action: string) =>
       ask(by, 'POST', `/booking/appointments/${id}/${action}`),
     free: async (by: User, barber: User): Promise<string[]> =>
-      (await get(by, `/booking/slots?employee_id=${barber.id}&date=${date}`)).map(
+      (await get(by, `/booking/slots?employee_id=${barber.id}&date=${bookingDate}`)).map(
         (slot: Body) => slot.starts_at,
       ),
     reaches: (id: string | null, state: string) =>

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
 import { newChat } from './chat-acceptance.ts';
-import { badCredentials, expectRows } from './rows.ts';
-import { type Stage, signUpAndSignIn, type User } from './stage.ts';
+import { badCredentials, expectResponses } from './rows.ts';
+import { type BarbershopFixture, signUpAndSignIn, type User } from './stage.ts';
 
 const chatInstances = ['chat-1', 'chat-2', 'chat-3'];
 
 /** Tests how services cache users and react when those users change. */
-export function changesAtGateway(stage: () => Stage): void {
+export function changesAtGateway(stage: () => BarbershopFixture): void {
   it('shares a user lookup among all chat instances', () => sharesUsers(stage()));
   it('closes the chat connections of a user who signs out', () => endsSessions(stage()));
   it(
@@ -17,12 +17,12 @@ export function changesAtGateway(stage: () => Stage): void {
   );
 }
 
-async function sharesUsers(stage: Stage): Promise<void> {
+async function sharesUsers(stage: BarbershopFixture): Promise<void> {
   const { shop } = stage;
   const { id, headers } = await signUpAndSignIn(stage, 'sally');
   const saying = (text: string) => shop.log.split('\n').filter((line) => line.includes(text));
   const instancesThatKnow = async () => {
-    await expectRows(stage, '/chat', headers, [['GET', '/chats/list/my', 200, []]]);
+    await expectResponses(stage, '/chat', headers, [['GET', '/chats/list/my', 200, []]]);
     return new Set(saying(`"Using cached data for user#${id}"`).map((line) => line.split(' ')[0])).size;
   };
   await expect.poll(instancesThatKnow, { timeout: 10_000 }).toBe(chatInstances.length);
@@ -33,7 +33,7 @@ async function sharesUsers(stage: Stage): Promise<void> {
 
 /** Signs up a new user and connects them to a new chat with Ben. */
 async function enter(
-  stage: Stage,
+  stage: BarbershopFixture,
   username: string,
 ): Promise<{ user: User; url: string; inside: RecordingChatClient }> {
   const user = await signUpAndSignIn(stage, username);
@@ -43,18 +43,18 @@ async function enter(
   return { user, url, inside };
 }
 
-async function endsSessions(stage: Stage): Promise<void> {
+async function endsSessions(stage: BarbershopFixture): Promise<void> {
   const { user, inside } = await enter(stage, 'tina');
-  await expectRows(stage, '/authen', user.headers, [['POST', '/authen/signout', 204, undefined]]);
-  await expectRows(stage, '/chat', user.headers, [['GET', '/chats/list/my', ...badCredentials]]);
+  await expectResponses(stage, '/authen', user.headers, [['POST', '/authen/signout', 204, undefined]]);
+  await expectResponses(stage, '/chat', user.headers, [['GET', '/chats/list/my', ...badCredentials]]);
   expect(await inside.closed).toBe(1008);
 }
 
-async function deletesChats(stage: Stage): Promise<void> {
+async function deletesChats(stage: BarbershopFixture): Promise<void> {
   const { shop, ben } = stage;
   const { user, url } = await enter(stage, 'uma');
   const killed = Promise.all(chatInstances.map((instance) => shop.kill(instance)));
-  await expectRows(stage, '/authen', user.headers, [
+  await expectResponses(stage, '/authen', user.headers, [
     ['DELETE', `/users/delete/${user.id}`, 204, undefined],
   ]);
   await killed;

@@ -1,14 +1,14 @@
 import { must } from 'holdfast/std';
 import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
-import { anonymousHeaders, errorBody, expectRows, noCredentials, notAllowed } from './rows.ts';
-import { type Stage, signUpAndSignIn } from './stage.ts';
+import { anonymousHeaders, errorBody, expectResponses, noCredentials, notAllowed } from './rows.ts';
+import { type BarbershopFixture, signUpAndSignIn } from './stage.ts';
 
 const gone = [404, errorBody('Chat not found.')] as const;
 const someTime = expect.stringMatching(/^\d{4}-\d\d-\d\dT[\d:.]+Z$/);
 
 /** Starts a chat between Anna and Ben. */
-export async function newChat({ shop, anna, ben }: Stage) {
+export async function newChat({ shop, anna, ben }: BarbershopFixture) {
   const start = `/chat/chats/start?employee_id=${ben.id}`;
   const { status, body } = await shop.ask('POST', start, undefined, anna.headers);
   expect(status).toBe(201);
@@ -18,18 +18,18 @@ export async function newChat({ shop, anna, ben }: Stage) {
 }
 
 /** The chat that Anna has started last. */
-export async function lastChat({ shop, anna }: Pick<Stage, 'shop' | 'anna'>) {
+export async function lastChat({ shop, anna }: Pick<BarbershopFixture, 'shop' | 'anna'>) {
   const { text } = await shop.ask('GET', '/chat/chats/list/my', undefined, anna.headers);
   return must((JSON.parse(text) as { id: number; identifier: string }[]).at(-1), 'a chat of Anna');
 }
 
-export async function newTicket({ shop, anna }: Stage, chatId: number): Promise<string> {
+export async function newTicket({ shop, anna }: BarbershopFixture, chatId: number): Promise<string> {
   const { body } = await shop.ask('POST', `/chat/chats/ticket?id=${chatId}`, undefined, anna.headers);
   return String(body.ticket);
 }
 
 /** Returns the frames that a refused WebSocket receives. */
-export async function refusal(url: string, headers = {}): Promise<unknown> {
+export async function refusedSocketFrames(url: string, headers = {}): Promise<unknown> {
   const chatter = new RecordingChatClient(url, headers);
   expect(await chatter.closed).toBe(1008);
   return chatter.heard.map(({ type, detail }) => `${type}: ${detail}`).join();
@@ -39,7 +39,7 @@ const invalid = 'error: Invalid auth. credentials.';
 const unauthorized = 'error: This is an unauthorized access attempt.';
 
 /** Tests chat through the gateway, with tokens or, in lab mode, with X-User. */
-export function chatAtGateway(stage: () => Stage): void {
+export function chatAtGateway(stage: () => BarbershopFixture): void {
   it("serves every chat route to the chat's members", () => answersMembers(stage()));
   it('keeps non-members out of a chat', () => keepsOthersOut(stage()));
   it('accepts a ticket once, for one chat and from the same origin only', () => takesTickets(stage()));
@@ -47,7 +47,7 @@ export function chatAtGateway(stage: () => Stage): void {
   it('shows member names unchanged', () => showsNames(stage()));
 }
 
-async function answersMembers(stage: Stage): Promise<void> {
+async function answersMembers(stage: BarbershopFixture): Promise<void> {
   const { anna, ben, carl, isLab } = stage;
   const { id, identifier, url } = await newChat(stage);
   const chat = { id, identifier, customer_id: anna.id, employee_id: ben.id };
@@ -69,13 +69,13 @@ async function answersMembers(stage: Stage): Promise<void> {
   const overview = expect.objectContaining({ id, identifier, last, unread: 1 });
   const message = expect.stringMatching(/^The instance of chatService running on .+ is alive!$/);
   const start = '/chats/start?employee_id=';
-  await expectRows(stage, '/chat', ben.headers, [
+  await expectResponses(stage, '/chat', ben.headers, [
     ['POST', start + ben.id, ...notAllowed],
     ['GET', '/chats/overview', 200, expect.arrayContaining([overview])],
     ['PUT', `/chats/read?id=${id}&seq=1`, 204, undefined],
     ['GET', `/chats/messages?id=${id}`, 200, [expect.objectContaining({ text: 'hello', id: clientId })]],
   ]);
-  await expectRows(stage, '/chat', anna.headers, [
+  await expectResponses(stage, '/chat', anna.headers, [
     ['POST', '/chats/start', 400, errorBody('employee_id is required in query parameters.')],
     ['POST', `${start}x`, 400, errorBody('employee_id must be an integer.')],
     ['POST', `${start}999999`, 404, errorBody('User not found.')],
@@ -90,10 +90,10 @@ async function answersMembers(stage: Stage): Promise<void> {
   ]);
 }
 
-async function keepsOthersOut(stage: Stage): Promise<void> {
+async function keepsOthersOut(stage: BarbershopFixture): Promise<void> {
   const { anna, carl, isLab } = stage;
   const { id, url } = await newChat(stage);
-  await expectRows(stage, '/chat', carl.headers, [
+  await expectResponses(stage, '/chat', carl.headers, [
     ['GET', '/chats/list/my', 200, []],
     ['GET', '/chats/overview', 200, []],
     ['GET', `/chats/connect?id=${id}`, 200, isLab ? [{ connect_url: url }] : []],
@@ -101,12 +101,12 @@ async function keepsOthersOut(stage: Stage): Promise<void> {
     ['PUT', `/chats/read?id=${id}&seq=1`, ...gone],
     ['POST', `/chats/ticket?id=${id}`, ...gone],
   ]);
-  expect(await refusal(url, carl.headers)).toBe(unauthorized);
+  expect(await refusedSocketFrames(url, carl.headers)).toBe(unauthorized);
   const refused = isLab ? notAllowed : noCredentials;
   const open = (body: unknown) => (isLab ? ([200, body] as const) : refused);
   for (const nobody of anonymousHeaders(stage)) {
-    expect(await refusal(url, nobody)).toBe('error: No auth. credentials provided.');
-    await expectRows(stage, '/chat', nobody, [
+    expect(await refusedSocketFrames(url, nobody)).toBe('error: No auth. credentials provided.');
+    await expectResponses(stage, '/chat', nobody, [
       ['POST', '/chats/start?employee_id=1', ...refused],
       ['GET', '/chats/list/my', ...refused],
       ['GET', '/chats/list/all', ...open(expect.arrayContaining([expect.objectContaining({ id })]))],
@@ -118,15 +118,16 @@ async function keepsOthersOut(stage: Stage): Promise<void> {
       ['DELETE', `/chats/delete/${isLab ? 999_999 : id}`, ...(isLab ? gone : refused)],
     ]);
   }
-  if (!isLab) await expectRows(stage, '/chat', carl.headers, [['DELETE', `/chats/delete/${id}`, ...gone]]);
-  await expectRows(stage, '/chat', anna.headers, [
+  if (!isLab)
+    await expectResponses(stage, '/chat', carl.headers, [['DELETE', `/chats/delete/${id}`, ...gone]]);
+  await expectResponses(stage, '/chat', anna.headers, [
     ['GET', `/chats/connect?id=${id}`, 200, [{ connect_url: url }]],
   ]);
   // In lab mode every client is an admin.
-  if (isLab) await expectRows(stage, '/chat', {}, [['DELETE', `/chats/delete/${id}`, 204, undefined]]);
+  if (isLab) await expectResponses(stage, '/chat', {}, [['DELETE', `/chats/delete/${id}`, 204, undefined]]);
 }
 
-async function takesTickets(stage: Stage): Promise<void> {
+async function takesTickets(stage: BarbershopFixture): Promise<void> {
   const { shop } = stage;
   const own = await newChat(stage);
   const other = await newChat(stage);
@@ -135,17 +136,17 @@ async function takesTickets(stage: Stage): Promise<void> {
     origin: `http://${shop.gateway}`,
   });
   await page.hears('has joined');
-  expect(await refusal(`${own.url}?ticket=${tickets[0]}`)).toBe(invalid);
-  expect(await refusal(`${other.url}?ticket=${tickets[1]}`)).toBe(unauthorized);
+  expect(await refusedSocketFrames(`${own.url}?ticket=${tickets[0]}`)).toBe(invalid);
+  expect(await refusedSocketFrames(`${other.url}?ticket=${tickets[1]}`)).toBe(unauthorized);
   // Presenting a ticket to the wrong chat also consumes it.
-  expect(await refusal(`${own.url}?ticket=${tickets[1]}`)).toBe(invalid);
+  expect(await refusedSocketFrames(`${own.url}?ticket=${tickets[1]}`)).toBe(invalid);
   const foreign = { origin: 'http://elsewhere.example' };
-  expect(await refusal(`${own.url}?ticket=${tickets[2]}`, foreign)).toBe(unauthorized);
+  expect(await refusedSocketFrames(`${own.url}?ticket=${tickets[2]}`, foreign)).toBe(unauthorized);
   await page.leave();
   for (const ticket of tickets) expect(shop.log).not.toContain(ticket);
 }
 
-async function takesTexts(stage: Stage): Promise<void> {
+async function takesTexts(stage: BarbershopFixture): Promise<void> {
   const { shop, anna, ben } = stage;
   const { id, url } = await newChat(stage);
   const texts = [
@@ -168,7 +169,7 @@ async function takesTexts(stage: Stage): Promise<void> {
   const sql = encodeURIComponent(`${id} OR 1=1; DROP TABLE chats --`);
   const wrong = (name: string, from: number | string) =>
     [400, errorBody(`${name} must be a whole number from ${from}.`)] as const;
-  await expectRows(stage, '/chat', anna.headers, [
+  await expectResponses(stage, '/chat', anna.headers, [
     ['POST', `/chats/start?employee_id=${sql}`, 400, errorBody('employee_id must be an integer.')],
     ['GET', `/chats/list/my?after=${sql}`, 400, errorBody('after must be the id of a chat.')],
     ['GET', `/chats/connect?id=${sql}`, 200, []],
@@ -180,12 +181,12 @@ async function takesTexts(stage: Stage): Promise<void> {
     ['POST', `/chats/ticket?id=${sql}`, ...gone],
     ['DELETE', `/chats/delete/${sql}`, ...gone],
   ]);
-  expect(await refusal(url.replace(/[^/]+$/, sql), anna.headers)).toBe(unauthorized);
-  expect(await refusal(`${url}?ticket=${sql}`)).toBe(invalid);
-  expect(await refusal(`${url}?after=${sql}`, anna.headers)).toContain('after must be');
+  expect(await refusedSocketFrames(url.replace(/[^/]+$/, sql), anna.headers)).toBe(unauthorized);
+  expect(await refusedSocketFrames(`${url}?ticket=${sql}`)).toBe(invalid);
+  expect(await refusedSocketFrames(`${url}?after=${sql}`, anna.headers)).toContain('after must be');
 }
 
-async function showsNames(stage: Stage): Promise<void> {
+async function showsNames(stage: BarbershopFixture): Promise<void> {
   const given = { first_name: '<b>Bobby</b>', last_name: "'; DROP TABLE--" };
   const bobby = await signUpAndSignIn(stage, 'bobby', given);
   const { url } = await newChat({ ...stage, anna: bobby });
@@ -193,7 +194,7 @@ async function showsNames(stage: Stage): Promise<void> {
   await chatter.hears("<b>Bobby</b> '. has joined the conversation.");
   await chatter.leave();
   const overview = expect.objectContaining({ with: { id: bobby.id, ...given } });
-  await expectRows(stage, '/chat', stage.ben.headers, [
+  await expectResponses(stage, '/chat', stage.ben.headers, [
     ['GET', '/chats/overview', 200, expect.arrayContaining([overview])],
   ]);
 }

@@ -2,7 +2,7 @@ import { Guests, urlsBehindGateway } from '../load/guests.ts';
 import { ChatClients } from '../load/talk.ts';
 import type { Barbershop } from './barbershop.ts';
 
-export interface CrowdSize {
+export interface ChatLoadSize {
   /** The number of customer and employee pairs, and the chats per pair. */
   readonly pairs: number;
   readonly chatsEach: number;
@@ -15,15 +15,18 @@ export interface CrowdSize {
 const receiptMs = 10_000;
 
 /** Many users who chat concurrently, each over several connections. */
-export class Crowd {
+export class ConcurrentChatUsers {
   readonly #talks: ChatClients[] = [];
   #acknowledged = 0;
   #awaited: { readonly count: number; readonly resolve: () => void } | undefined;
 
-  static async gather({ gateway }: Pick<Barbershop, 'gateway'>, size: CrowdSize): Promise<Crowd> {
+  static async gather(
+    { gateway }: Pick<Barbershop, 'gateway'>,
+    size: ChatLoadSize,
+  ): Promise<ConcurrentChatUsers> {
     const { pairs, chatsEach, connectionsEach, restMs } = size;
     const guests = new Guests(urlsBehindGateway(`http://${gateway}`));
-    const crowd = new Crowd();
+    const crowd = new ConcurrentChatUsers();
     const onSent = (): void => crowd.#said();
     // Sign up sequentially, because password hashing is deliberately slow.
     for (let pair = 0; pair < pairs; pair++) {

@@ -1,21 +1,21 @@
 import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
 import { lastChat, newChat, newTicket } from './chat-acceptance.ts';
-import { errorBody, expectRows } from './rows.ts';
-import { password, type Stage } from './stage.ts';
+import { errorBody, expectResponses } from './rows.ts';
+import { type BarbershopFixture, testPassword } from './stage.ts';
 
 /**
  * Tests the responses when services are slow, overloaded or down. It stops authen and then chat, so it must
  * run last.
  */
-export function refusalsAtGateway(stage: () => Stage): void {
+export function refusalsAtGateway(stage: () => BarbershopFixture): void {
   it('names the instance that timed out or is overloaded', () => hasTooMuchToDo(stage()));
   it('keeps open chats working while authen is down, but refuses new ones', () => losesAuthen(stage()));
   it('returns 503 while chat is down and logs no secrets', () => losesChat(stage()));
   it('refuses a flood of requests', () => isFlooded(stage()));
 }
 
-async function hasTooMuchToDo({ shop }: Stage): Promise<void> {
+async function hasTooMuchToDo({ shop }: BarbershopFixture): Promise<void> {
   const ask = (path: string) => shop.ask('GET', `/authen/utilities/${path}`);
   // Send ten requests for each of the two instances.
   const sleepers = Promise.all(Array.from({ length: 20 }, () => ask('sleepy')));
@@ -34,7 +34,7 @@ async function hasTooMuchToDo({ shop }: Stage): Promise<void> {
   expect(shop.log).toMatch(/ALERT: Load on authen \[127\.0\.0\.1:\d+\] has exceeded 5 req\/s/);
 }
 
-async function losesAuthen(stage: Stage): Promise<void> {
+async function losesAuthen(stage: BarbershopFixture): Promise<void> {
   const { shop, anna, ben } = stage;
   const { url } = await newChat(stage);
   const chatters = [anna, ben].map(({ headers }) => new RecordingChatClient(url, headers)) as [
@@ -47,7 +47,7 @@ async function losesAuthen(stage: Stage): Promise<void> {
   chatters[0].say('is anybody there?');
   await chatters[1].hears('is anybody there?');
   const users = errorBody('Users cannot be looked up right now: try again in a moment.');
-  await expectRows(stage, '/chat', anna.headers, [
+  await expectResponses(stage, '/chat', anna.headers, [
     ['GET', '/chats/list/my', 200, expect.any(Array)],
     ['GET', '/chats/overview', 200, expect.any(Array)],
     ['POST', `/chats/start?employee_id=${ben.id}`, 503, users],
@@ -55,7 +55,7 @@ async function losesAuthen(stage: Stage): Promise<void> {
   await Promise.all(chatters.map((each) => each.leave()));
 }
 
-async function losesChat(stage: Stage): Promise<void> {
+async function losesChat(stage: BarbershopFixture): Promise<void> {
   const { shop, anna } = stage;
   const { id, identifier } = await lastChat(stage);
   const ticket = await newTicket(stage, id);
@@ -66,12 +66,12 @@ async function losesChat(stage: Stage): Promise<void> {
   await expect
     .poll(() => shop.log)
     .toMatch(new RegExp(`gateway .*ERROR .*endpoint=/chat/chat/${identifier}`));
-  const secrets = [ticket, password, anna.token, 'eyJ', 'argon2'];
+  const secrets = [ticket, testPassword, anna.token, 'eyJ', 'argon2'];
   for (const secret of secrets) expect(shop.log).not.toContain(secret);
 }
 
 /** Waits until the gateway notices that the service has no instances, which lags behind stopping them. */
-async function untilNobodyIsThere({ shop }: Stage, service: 'authen' | 'chat'): Promise<void> {
+async function untilNobodyIsThere({ shop }: BarbershopFixture, service: 'authen' | 'chat'): Promise<void> {
   const answer = async () => {
     const { status, body } = await shop.ask('GET', `/${service}/utilities/status`);
     return [status, body];
@@ -79,7 +79,7 @@ async function untilNobodyIsThere({ shop }: Stage, service: 'authen' | 'chat'): 
   await expect.poll(answer).toEqual([503, errorBody(`No available ${service}Service instances.`)]);
 }
 
-async function isFlooded({ shop }: Stage): Promise<void> {
+async function isFlooded({ shop }: BarbershopFixture): Promise<void> {
   const refusal = async () => {
     const flood = Array.from({ length: 100 }, () => shop.ask('GET', '/chat/utilities/status'));
     const refused = (await Promise.all(flood)).find(({ status }) => status === 429);

@@ -8,7 +8,7 @@ import { freePort, ServiceProcess, type ServiceResponse } from 'holdfast/service
 import { keyHeader, must } from 'holdfast/std';
 import type { ProcessSpec } from 'holdfast/topology';
 import { expect } from 'vitest';
-import { checkOut, current } from './release.ts';
+import { checkOutRelease, currentCheckout } from './release.ts';
 
 const released = '3a11edb';
 const counts = { authen: 2, chat: 3, booking: 2, analytics: 1 };
@@ -24,13 +24,15 @@ export class Rollout {
   async start(): Promise<void> {
     for (const [name, count] of Object.entries({ ...counts, registry: 1, gateway: 1, collector: 1 }))
       this.#ports.set(name, await Promise.all(Array.from({ length: count }, () => freePort())));
-    const processes = this.#processesOf(process.env.RELEASED_CHECKOUT || checkOut(released, this.#folder));
+    const processes = this.#processesOf(
+      process.env.RELEASED_CHECKOUT || checkOutRelease(released, this.#folder),
+    );
     for (const [instance, next] of processes) await this.#replace(instance, next);
   }
 
   /** Stops the instance if it runs, and resolves when this version's is ready. */
   upgrade(instance: string): Promise<void> {
-    return this.#replace(instance, must(this.#processesOf(current).get(instance), instance));
+    return this.#replace(instance, must(this.#processesOf(currentCheckout).get(instance), instance));
   }
 
   get gateway(): string {

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
-import type { Stage, UserHeaders } from './stage.ts';
+import type { BarbershopFixture, UserHeaders } from './stage.ts';
 
 /** A request and its expected response. The body is JSON, or undefined if it is empty. */
-export type Row = readonly [
+export type RequestCase = readonly [
   method: string,
   path: string,
   status: number,
@@ -17,11 +17,11 @@ export const noCredentials = [401, errorBody('No auth. credentials provided.')] 
 export const badCredentials = [401, errorBody('Invalid auth. credentials.')] as const;
 
 /** Sends each request to the gateway under a service's prefix, and checks its response. */
-export async function expectRows(
-  { shop }: Pick<Stage, 'shop'>,
+export async function expectResponses(
+  { shop }: Pick<BarbershopFixture, 'shop'>,
   prefix: '/authen' | '/chat',
   by: UserHeaders,
-  rows: readonly Row[],
+  rows: readonly RequestCase[],
 ): Promise<void> {
   for (const [method, path, status, body, sent] of rows) {
     const told = await shop.ask(method, prefix + path, sent, by);
@@ -31,6 +31,6 @@ export async function expectRows(
 }
 
 /** Returns the headers of anonymous callers: none and, outside lab mode, a forged identity. */
-export function anonymousHeaders({ anna, isLab }: Stage): readonly UserHeaders[] {
+export function anonymousHeaders({ anna, isLab }: BarbershopFixture): readonly UserHeaders[] {
   return isLab ? [{}] : [{}, { 'x-user': String(anna.id), 'x-holdfast-identity': anna.token }];
 }

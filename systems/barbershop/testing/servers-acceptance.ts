@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
 import { errorBody } from './rows.ts';
-import type { Stage } from './stage.ts';
+import type { BarbershopFixture } from './stage.ts';
 
 /** Tests the barbershop's gateway and registry features other than proxying. */
-export function serversAcceptance(stage: () => Stage): void {
+export function serversAcceptance(stage: () => BarbershopFixture): void {
   it('serves the status routes of the gateway and the registry', () => showsLife(stage()));
   it('accepts registrations in the classic format', () => takesRegistrations(stage()));
   it('balances requests round-robin across instances', () => asksInTurn(stage()));
 }
 
-async function showsLife({ shop }: Stage): Promise<void> {
+async function showsLife({ shop }: BarbershopFixture): Promise<void> {
   const servers = { 'API Gateway': shop.gateway, 'Service discovery': shop.addressOf('registry') };
   for (const [name, address] of Object.entries(servers)) {
     const answer = await fetch(`http://${address}/status`);
@@ -18,7 +18,7 @@ async function showsLife({ shop }: Stage): Promise<void> {
   }
 }
 
-async function takesRegistrations({ shop, isLab }: Stage): Promise<void> {
+async function takesRegistrations({ shop, isLab }: BarbershopFixture): Promise<void> {
   const register = async (body: object, headers = {}) => {
     const url = `http://${shop.addressOf('registry')}/register`;
     const answer = await fetch(url, { method: 'POST', headers, body: JSON.stringify(body) });
@@ -35,7 +35,7 @@ async function takesRegistrations({ shop, isLab }: Stage): Promise<void> {
   expect(await register(service)).toEqual(isLab ? registered : [401, keyless]);
 }
 
-async function asksInTurn({ shop }: Stage): Promise<void> {
+async function asksInTurn({ shop }: BarbershopFixture): Promise<void> {
   for (const service of ['authen', 'chat']) {
     const isInTurn = async () => {
       const said: string[] = [];

@@ -5,8 +5,8 @@ import { Barbershop } from './barbershop.ts';
 const startMs = 60_000;
 
 /** The password of every test user. Tests search for it in places where it must not appear. */
-export const password = 'known to me alone';
-export const names = { first_name: 'Anna', last_name: 'Dunn' };
+export const testPassword = 'known to me alone';
+export const testUserNames = { first_name: 'Anna', last_name: 'Dunn' };
 
 export type UserHeaders = Readonly<Record<string, string>>;
 
@@ -17,7 +17,7 @@ export interface User {
   readonly headers: UserHeaders;
 }
 
-export interface Stage {
+export interface BarbershopFixture {
   readonly shop: Barbershop;
   /** Anna and Carl are customers, and Ben is an employee. */
   readonly anna: User;
@@ -28,9 +28,9 @@ export interface Stage {
 }
 
 /** Starts a barbershop once for all tests of the enclosing suite. */
-export function openStage({ isLab }: Pick<Stage, 'isLab'>): () => Stage {
+export function openFixture({ isLab }: Pick<BarbershopFixture, 'isLab'>): () => BarbershopFixture {
   let shop: Barbershop | undefined;
-  let stage: Stage | undefined;
+  let stage: BarbershopFixture | undefined;
   beforeAll(async () => {
     // Use the debug level, so that tests see everything that could be logged.
     shop = await Barbershop.start({ LOG_LEVEL: 'debug', ...(isLab ? { AUTH: 'lab' } : {}) });
@@ -45,21 +45,24 @@ export function openStage({ isLab }: Pick<Stage, 'isLab'>): () => Stage {
 
 /** Signs up a new user and signs them in. */
 export async function signUpAndSignIn(
-  place: Pick<Stage, 'shop' | 'isLab'>,
+  place: Pick<BarbershopFixture, 'shop' | 'isLab'>,
   username: string,
   given: object = {},
 ): Promise<User> {
-  const body = { username, password, ...names, ...given };
+  const body = { username, password: testPassword, ...testUserNames, ...given };
   const { status, text } = await place.shop.ask('POST', '/authen/authen/signup', body);
   expect([status, text]).toEqual([201, '{"detail":"Successfully registered."}']);
   return signIn(place, username);
 }
 
 export async function signIn(
-  { shop, isLab }: Pick<Stage, 'shop' | 'isLab'>,
+  { shop, isLab }: Pick<BarbershopFixture, 'shop' | 'isLab'>,
   username: string,
 ): Promise<User> {
-  const { status, body } = await shop.ask('POST', '/authen/authen/signin', { username, password });
+  const { status, body } = await shop.ask('POST', '/authen/authen/signin', {
+    username,
+    password: testPassword,
+  });
   expect(status).toBe(200);
   const { user_id: id, token } = body as { user_id: number; token: string };
   return { id, token, headers: isLab ? { 'x-user': String(id) } : { authorization: `Bearer ${token}` } };

@@ -5,7 +5,8 @@ import { nodeHost } from 'holdfast/host/node';
 import { expect, it, onTestFinished } from 'vitest';
 import { ChatInstances } from '../chat/testing/chat-instances.ts';
 
-export const fixture = (name: string): URL => new URL(`../testdata/schema-3/${name}`, import.meta.url);
+export const schema3FixtureUrl = (name: string): URL =>
+  new URL(`../testdata/schema-3/${name}`, import.meta.url);
 
 const tables = {
   authen: ['users', 'changes', 'sign_in_attempts'],
@@ -37,7 +38,7 @@ export function upgradeAcceptance(engine: string, restore: (service: string) => 
 
     const { authen } = chat;
     for (const { user, path, body } of JSON.parse(
-      readFileSync(fixture(`responses-${engine}.json`), 'utf8'),
+      readFileSync(schema3FixtureUrl(`responses-${engine}.json`), 'utf8'),
     )) {
       const { headers } = await authen.signIn(user);
       const response = path.startsWith('/users')

@@ -2,13 +2,13 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
-import { at, bookingShortcuts, date } from './booking.ts';
-import { password, type Stage } from './stage.ts';
+import { bookingDate, bookingShortcuts, bookingTimeAt } from './booking.ts';
+import { type BarbershopFixture, testPassword } from './stage.ts';
 
 const participants = ['authen', 'chat', 'booking'];
 
 /** The test is the coordinator here, so that it can stop between one participant's commit and the next. */
-export function visibilityAcceptance(stage: () => Pick<Stage, 'shop' | 'isLab'>): void {
+export function visibilityAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>): void {
   const { newUser, newBarber, book, act, ask, get, reaches } = bookingShortcuts(stage);
 
   async function send(service: string, phase: string, id: string, userId: number): Promise<void> {
@@ -28,7 +28,7 @@ export function visibilityAcceptance(stage: () => Pick<Stage, 'shop' | 'isLab'>)
     async (first) => {
       const anna = await newUser();
       const ben = await newBarber();
-      const appointment = (await book(anna, ben, at(10))).body;
+      const appointment = (await book(anna, ben, bookingTimeAt(10))).body;
       await act(ben, appointment, 'decline');
       await reaches(appointment.transaction_id, 'aborted');
       const [chat] = await get(ben, '/chat/chats/list/my');
@@ -43,14 +43,17 @@ export function visibilityAcceptance(stage: () => Pick<Stage, 'shop' | 'isLab'>)
       const replay = new RecordingChatClient(`${url}?after=0`, anna.headers);
       const statusOf = async (...request: Parameters<typeof ask>) => (await ask(...request)).status;
       const seen = Promise.all([
-        statusOf(undefined, 'POST', '/authen/authen/signin', { username: ben.username, password }),
+        statusOf(undefined, 'POST', '/authen/authen/signin', {
+          username: ben.username,
+          password: testPassword,
+        }),
         statusOf(anna, 'GET', `/authen/utilities/check?user_id=${ben.id}`),
         statusOf(ben, 'GET', '/chat/chats/list/my'),
         statusOf(ben, 'DELETE', `/authen/users/delete/${ben.id}`),
         statusOf(anna, 'GET', `/chat/chats/messages?id=${chat.id}`),
         statusOf(anna, 'POST', `/chat/chats/start?employee_id=${ben.id}`),
-        statusOf(anna, 'GET', `/booking/slots?employee_id=${ben.id}&date=${date}`),
-        book(anna, ben, at(11)).then(({ status }) => status),
+        statusOf(anna, 'GET', `/booking/slots?employee_id=${ben.id}&date=${bookingDate}`),
+        book(anna, ben, bookingTimeAt(11)).then(({ status }) => status),
         get(anna, '/authen/list/employee').then((all) =>
           all.filter((each: { id: number }) => each.id === ben.id),
         ),

@@ -1,11 +1,11 @@
 import { barriersOf } from 'holdfast/service/testing/browser';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
-import type { Person } from '../demo/guest.ts';
+import type { DemoUser } from '../demo/guest.ts';
 
 const pageMs = 15_000;
 
 /** A user with a separate browser context on the barbershop's page. */
-export class Visitor {
+export class BrowserUser {
   readonly context: BrowserContext;
   readonly page: Page;
   /** The page's errors and content security policy violations. */
@@ -13,10 +13,10 @@ export class Visitor {
   /** The gateway's URL, such as `http://127.0.0.1:8000`. */
   readonly #gateway: string;
 
-  static async come(gateway: string, browser: Browser, width = 1280): Promise<Visitor> {
+  static async come(gateway: string, browser: Browser, width = 1280): Promise<BrowserUser> {
     const context = await browser.newContext({ viewport: { width, height: 740 } });
     context.setDefaultTimeout(pageMs);
-    return new Visitor(gateway, context, await context.newPage());
+    return new BrowserUser(gateway, context, await context.newPage());
   }
 
   private constructor(gateway: string, context: BrowserContext, page: Page) {
@@ -37,7 +37,7 @@ export class Visitor {
     await this.page.getByRole('heading', { level: 1 }).waitFor();
   }
 
-  async signIn({ username, password }: Pick<Person, 'username' | 'password'>, path = '/'): Promise<void> {
+  async signIn({ username, password }: Pick<DemoUser, 'username' | 'password'>, path = '/'): Promise<void> {
     await this.open(path);
     await this.page.getByLabel('Username').fill(username);
     await this.page.getByLabel('Password').fill(password);

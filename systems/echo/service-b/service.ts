@@ -1,5 +1,5 @@
 import { defineService } from 'holdfast/service';
-import { callA, errorOf, loggedErrorOf } from './call-a.ts';
+import { callA, clientErrorOf, loggedErrorOf } from './call-a.ts';
 import type { CallProtocol } from './via.ts';
 
 interface CallQuery {
@@ -27,7 +27,7 @@ export function serviceB(options: { readonly via: CallProtocol }) {
             log.info({ endpoint: '/call-echo', status: 'ok', latency_ms: latencyMs() });
           return { service_b: 'ok', service_a: { echo } };
         } catch (failure) {
-          const error = errorOf(failure);
+          const error = clientErrorOf(failure);
           log.error({
             endpoint: '/call-echo',
             status: 'error',

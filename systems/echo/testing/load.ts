@@ -3,7 +3,7 @@ import { createCalls, fixedDiscovery, instanceAt } from 'holdfast/calls';
 import { nodeHost } from 'holdfast/host/node';
 import { Agent, type Dispatcher, request } from 'undici';
 import { ServiceA } from '../gen/service_a_pb.js';
-import { type LoadResult, Tally } from './tally.ts';
+import { LoadCounter, type LoadResult } from './tally.ts';
 
 /** Sends echo requests through B at a fixed rate, regardless of the responses, until `stop` settles. */
 export function loadUntil(url: string, perS: number, stop: Promise<unknown>): Promise<LoadResult> {
@@ -55,7 +55,7 @@ async function sendUntil(
 ): Promise<LoadResult> {
   const dispatcher = new Agent({ connections: 128 });
   const pending = new Set<Promise<void>>();
-  const tally = new Tally(stop);
+  const tally = new LoadCounter(stop);
   const startedAtMs = performance.now();
   while (tally.isRunning) {
     const due = Math.floor(((performance.now() - startedAtMs) * perS) / 1_000);

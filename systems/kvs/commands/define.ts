@@ -3,7 +3,7 @@ import { HoldfastError } from 'holdfast/std';
 import type { CommandContext, SystemCommand } from 'holdfast/topology';
 
 /** The parsed arguments of a command. */
-export interface Arguments {
+export interface CommandArguments {
   readonly words: readonly string[];
   /** The replica to use, by number (from 1) or address. If undefined, any replica will do. */
   readonly replica?: string;
@@ -20,7 +20,7 @@ interface Definition extends Pick<SystemCommand, 'name' | 'summary'> {
   /** The allowed numbers of positional arguments. */
   readonly wordCounts: readonly number[];
   /** Resolves to the exit code. */
-  run(context: CommandContext, given: Arguments): Promise<number>;
+  run(context: CommandContext, given: CommandArguments): Promise<number>;
 }
 
 /** Defines a command that gets its arguments parsed. Usage errors exit with 2, as in every command. */
@@ -39,7 +39,7 @@ export function defineCommand(definition: Definition): SystemCommand {
 }
 
 /** Throws `invalid_argument`, with the command's usage, for invalid arguments. */
-function readArguments(args: readonly string[], definition: Definition): Arguments {
+function readArguments(args: readonly string[], definition: Definition): CommandArguments {
   const { name, usage, wordCounts } = definition;
   const options = Object.fromEntries(definition.options.map((each) => [each, { type: optionTypes[each] }]));
   let mistake = '';

@@ -1,12 +1,12 @@
 import { jsonOrUndefined } from 'holdfast/std';
 import type { CommandContext } from 'holdfast/topology';
-import { memberText } from '../replica/member-text.ts';
-import { type Arguments, defineCommand } from './define.ts';
-import { type ReplicaRequest, type ReplicaResponse, reportRefusal, send } from './request.ts';
+import { rawJsonMember } from '../replica/member-text.ts';
+import { type CommandArguments, defineCommand } from './define.ts';
+import { type ReplicaRequest, type ReplicaResponse, reportRefusal, sendToReplica } from './request.ts';
 import { forgetToken, readToken, saveToken } from './token-file.ts';
 
 /** `holdfast kvs put greeting '"hello"'` */
-export const put = defineCommand({
+export const putCommand = defineCommand({
   name: 'put',
   summary: 'store a value: JSON, or else a literal string',
   usage: '<key> <value> [--copies N] [--replica N|host:port] [--fresh]',
@@ -19,7 +19,7 @@ export const put = defineCommand({
   },
 });
 
-export const deleteKey = defineCommand({
+export const deleteCommand = defineCommand({
   name: 'delete',
   summary: 'delete a key',
   usage: '<key> [--copies N] [--replica N|host:port] [--fresh]',
@@ -28,7 +28,7 @@ export const deleteKey = defineCommand({
   run: async (context, given) => reportWrite(context, await sendInSession(context, given, 'DELETE')),
 });
 
-export const get = defineCommand({
+export const getCommand = defineCommand({
   name: 'get',
   summary: 'show the value of a key, as JSON',
   usage: '<key> [--replica N|host:port] [--fresh]',
@@ -38,7 +38,7 @@ export const get = defineCommand({
     const response = await sendInSession(context, given, 'GET');
     if (response.status !== 200) return reportRefusal(context, response);
     // Print the value as it was written, so that numbers keep all their digits.
-    context.print(memberText(response.text, 'value') ?? response.text);
+    context.print(rawJsonMember(response.text, 'value') ?? response.text);
     return 0;
   },
 });
@@ -55,7 +55,7 @@ function reportWrite(context: CommandContext, response: ReplicaResponse): number
 /** Each command continues the causal session of the previous one, on any replica. */
 async function sendInSession(
   context: CommandContext,
-  { words: [key = ''], replica, fresh, copies }: Arguments,
+  { words: [key = ''], replica, fresh, copies }: CommandArguments,
   method: ReplicaRequest['method'],
   body?: string,
 ): Promise<ReplicaResponse> {
@@ -65,7 +65,7 @@ async function sendInSession(
     ...(copies === undefined ? {} : { copies }),
   };
   const path = `/kvs/${encodeURIComponent(key)}`;
-  const response = await send(context, replica, { method, path, body, headers });
+  const response = await sendToReplica(context, replica, { method, path, body, headers });
   const metadata = response.fields['causal-metadata'];
   // Empty metadata comes from a fresh session, which also discards the previous token.
   if (metadata === '') forgetToken(context.dataFolder);

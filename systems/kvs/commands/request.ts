@@ -25,7 +25,7 @@ export interface ReplicaResponse {
  * Sends a request to the named replica, or else to the first reachable one. Throws `unavailable`. A request
  * that may have been executed is not sent to another replica, which would execute it twice.
  */
-export async function send(
+export async function sendToReplica(
   context: CommandContext,
   replica: string | undefined,
   replicaRequest: ReplicaRequest,

@@ -1,11 +1,11 @@
 import { HoldfastError, keyHeader } from 'holdfast/std';
 import { defineCommand } from './define.ts';
-import { reportRefusal, send } from './request.ts';
+import { reportRefusal, sendToReplica } from './request.ts';
 
 const usage = '[add|remove <host:port>] [--replica N|host:port]';
 
 /** `holdfast kvs view`: the members that a replica considers alive. */
-export const view = defineCommand({
+export const viewCommand = defineCommand({
   name: 'view',
   summary: 'show the known, reachable replicas; add or remove one',
   usage,
@@ -13,7 +13,7 @@ export const view = defineCommand({
   wordCounts: [0, 2],
   async run(context, { words: [action, address], replica }) {
     if (action === undefined) {
-      const response = await send(context, replica, { method: 'GET', path: '/view' });
+      const response = await sendToReplica(context, replica, { method: 'GET', path: '/view' });
       if (response.status === 404) {
         throw new HoldfastError('not_found', `${response.replica} is a standalone store: it has no view.`);
       }
@@ -25,7 +25,7 @@ export const view = defineCommand({
     if (action !== 'add' && action !== 'remove') {
       throw new HoldfastError('invalid_argument', `Usage: npx holdfast kvs view ${usage}`);
     }
-    const response = await send(context, replica, {
+    const response = await sendToReplica(context, replica, {
       method: action === 'add' ? 'PUT' : 'DELETE',
       path: '/view',
       body: JSON.stringify({ 'socket-address': address }),

@@ -3,8 +3,8 @@ import { CausalHistory, checkCausal } from 'holdfast/checkers';
 import { HoldfastError } from 'holdfast/std';
 import type { Check } from 'holdfast/topology';
 import { limits } from './limits.ts';
-import { type ReplicaRequest, type ReplicaResponse, send } from './request.ts';
-import { Session, type SessionOptions } from './session.ts';
+import { type ReplicaRequest, type ReplicaResponse, sendToReplica } from './request.ts';
+import { ClientSession, type SessionOptions } from './session.ts';
 
 export interface ClientsOptions extends Omit<SessionOptions, 'name' | 'history' | 'contested'> {
   readonly sessions: number;
@@ -16,7 +16,7 @@ export interface ClientsOptions extends Omit<SessionOptions, 'name' | 'history' 
 
 /** Clients that read and write, with checks of the store's guarantees afterwards. */
 export class StoreClients {
-  readonly sessions: readonly Session[];
+  readonly sessions: readonly ClientSession[];
   readonly #addresses: readonly string[];
   readonly #contested: readonly string[];
   readonly #history = new CausalHistory();
@@ -30,7 +30,7 @@ export class StoreClients {
     this.sessions = Array.from({ length: sessions }, (_, number) => {
       const first = number % addresses.length;
       const name = `${prefix}s${number}`;
-      return new Session({
+      return new ClientSession({
         ...options,
         name,
         addresses: [...addresses.slice(first), ...addresses.slice(0, first)],
@@ -149,7 +149,7 @@ export class StoreClients {
 
   async #stateAt(address: string): Promise<string> {
     const responses = await Promise.all(
-      this.#contested.map((key) => send({ address, method: 'GET', key })),
+      this.#contested.map((key) => sendToReplica({ address, method: 'GET', key })),
     );
     return JSON.stringify(responses.map((response) => response?.body.value ?? null));
   }
@@ -158,7 +158,7 @@ export class StoreClients {
     for (const address of this.#addresses) {
       const final = this.#history.final(address);
       for (const key of this.#contested) {
-        const response = await send({ address, method: 'GET', key });
+        const response = await sendToReplica({ address, method: 'GET', key });
         if (response?.status === 200) final.get(key, response.body.value as string);
         else if (response?.status === 404) final.absent(key);
       }
@@ -173,7 +173,7 @@ async function sendUntil(
   isAccepted = (status: number) => status < 500,
 ): Promise<ReplicaResponse | undefined> {
   for (;;) {
-    const response = await send(request);
+    const response = await sendToReplica(request);
     if (response !== undefined && isAccepted(response.status)) return response;
     if (performance.now() > lastMs) return undefined;
     await setTimeout(limits.pollMs);

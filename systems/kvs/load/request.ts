@@ -22,7 +22,7 @@ export interface ReplicaRequest {
 }
 
 /** Returns undefined if no response came in time, in which case the request may have been executed. */
-export async function send(replicaRequest: ReplicaRequest): Promise<ReplicaResponse | undefined> {
+export async function sendToReplica(replicaRequest: ReplicaRequest): Promise<ReplicaResponse | undefined> {
   const { address, method, key, value, metadata = null, withinMs, dispatcher } = replicaRequest;
   try {
     const response = await request(`http://${address}/kvs/${key}`, {

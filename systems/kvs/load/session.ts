@@ -3,7 +3,7 @@ import type { CausalSession } from 'holdfast/checkers';
 import type { ClientOperation } from 'holdfast/topology';
 import { Agent } from 'undici';
 import { limits } from './limits.ts';
-import { type Method, type ReplicaResponse, send } from './request.ts';
+import { type Method, type ReplicaResponse, sendToReplica } from './request.ts';
 
 export interface SessionOptions {
   readonly name: string;
@@ -25,7 +25,7 @@ export interface SessionOptions {
  * not respond or lacks the writes that the metadata refers to. It mostly writes its own keys, once each and
  * with the key as the value; all of those must exist in the end.
  */
-export class Session {
+export class ClientSession {
   readonly name: string;
   /** The session's causal metadata. */
   metadata: unknown = null;
@@ -110,7 +110,7 @@ export class Session {
     const address = addresses[this.#at % addresses.length] as string;
     this.#sinceMs ??= performance.now();
     const request = { address, method, key, value, metadata: this.metadata };
-    const response = await send({ ...request, withinMs: requestMs, dispatcher: this.#agent });
+    const response = await sendToReplica({ ...request, withinMs: requestMs, dispatcher: this.#agent });
     if (response !== undefined && (response.status < 300 || response.status === 404)) {
       this.metadata = response.body['causal-metadata'];
       this.answered++;

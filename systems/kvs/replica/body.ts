@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { FastifyInstance } from 'fastify';
 import { decompressBody } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
-import { memberText } from './member-text.ts';
+import { rawJsonMember } from './member-text.ts';
 
 type Done = (error: Error | null, body?: unknown) => void;
 
@@ -50,13 +50,13 @@ function parseObject(text: string): StoreBody | string {
 }
 
 /** Returns a member of the body, or undefined if the member or the body is missing. */
-export function fieldOf(body: StoreBody | undefined, name: string): unknown {
+export function bodyFieldOf(body: StoreBody | undefined, name: string): unknown {
   return body !== undefined && Object.hasOwn(body.fields, name) ? body.fields[name] : undefined;
 }
 
 /** The value to be stored, as JSON text. */
 export function valueFromBody(body: StoreBody | undefined): string {
-  const text = body === undefined ? undefined : memberText(body.text, 'value');
+  const text = body === undefined ? undefined : rawJsonMember(body.text, 'value');
   if (text === undefined) {
     throw new HoldfastError('invalid_argument', 'PUT request does not specify a value');
   }

@@ -27,7 +27,7 @@ const schema = {
 };
 
 /** The mode of an instance, as its environment selects it. */
-export type Mode =
+export type InstanceMode =
   /** Stores nothing and forwards every request to `to`, a `host:port`. */
   | { readonly kind: 'proxy'; readonly to: string }
   /** A standalone store. */
@@ -41,7 +41,7 @@ export type Mode =
     };
 
 export interface KvsEnvironment {
-  readonly mode: Mode;
+  readonly mode: InstanceMode;
   /** The defaults for `PORT` and `HOST`, from the address at which peers reach it, or else loopback. */
   readonly port: number;
   readonly listenOn: string | undefined;
@@ -70,7 +70,7 @@ export function readEnvironment(variables: Variables): KvsEnvironment {
   };
 }
 
-function modeOf(env: VariablesOf<typeof schema>, listensOn: Address): Mode {
+function modeOf(env: VariablesOf<typeof schema>, listensOn: Address): InstanceMode {
   const { SOCKET_ADDRESS: own, VIEW: view, FORWARDING_ADDRESS: to } = env;
   if (view !== undefined && to !== undefined) {
     throw wrong('VIEW and FORWARDING_ADDRESS are both set: an instance is a replica or a proxy.');

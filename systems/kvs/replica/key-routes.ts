@@ -6,7 +6,7 @@ import { HoldfastError } from 'holdfast/std';
 import { parseBody, type StoreBody, valueFromBody } from './body.ts';
 import { limits } from './limits.ts';
 import { causalMetadataOf, checkKey, requiredCopiesOf } from './requests.ts';
-import type { Responses } from './responses.ts';
+import type { StoreResponder } from './responses.ts';
 
 type KeyHandler = (
   key: string,
@@ -34,7 +34,7 @@ interface ListRoute {
 export function addKeyRoutes(
   app: FastifyInstance,
   store: CausalStore,
-  responses: Responses,
+  responses: StoreResponder,
 ): DirectRoute[] {
   // A standalone store ignores causal metadata.
   const tokenOf = responses.isReplicated ? causalMetadataOf : () => '';

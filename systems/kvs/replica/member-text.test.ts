@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { memberText } from './member-text.ts';
+import { rawJsonMember } from './member-text.ts';
 
-describe('memberText', () => {
+describe('rawJsonMember', () => {
   it.each([
     ['{"value":1}', '1'],
     ['{"value":12345678901234567890.500e+10}', '12345678901234567890.500e+10'],
@@ -16,7 +16,7 @@ describe('memberText', () => {
     ['{"value": -1 }', '-1'],
     ['{"a":"value","value":false\n}', 'false'],
   ])('extracts the raw value of %s as %s', (text, expected) => {
-    expect(memberText(text, 'value')).toBe(expected);
+    expect(rawJsonMember(text, 'value')).toBe(expected);
   });
 
   it('agrees with JSON.parse on random objects', () => {
@@ -25,7 +25,7 @@ describe('memberText', () => {
     fc.assert(
       fc.property(fc.dictionary(names, json), fc.constantFrom(0, 1, '\t \n'), (object, space) => {
         const text = JSON.stringify(object, null, space);
-        const found = memberText(text, 'value');
+        const found = rawJsonMember(text, 'value');
         const expected = Object.hasOwn(object, 'value') ? JSON.stringify(object.value) : undefined;
         expect(found === undefined ? undefined : JSON.stringify(JSON.parse(found))).toBe(expected);
       }),

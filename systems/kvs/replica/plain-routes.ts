@@ -6,7 +6,7 @@ interface TestQuery {
 }
 
 /** Adds the routes that do not use the store. They ignore request bodies. */
-export function addPlainRoutes(app: FastifyInstance): void {
+export function addStatelessRoutes(app: FastifyInstance): void {
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, _bytes, done) => done(null));
   app.get('/hello', () => ({ message: 'world' }));

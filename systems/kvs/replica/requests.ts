@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { HoldfastError } from 'holdfast/std';
-import { fieldOf, type StoreBody } from './body.ts';
+import { bodyFieldOf, type StoreBody } from './body.ts';
 import { limits } from './limits.ts';
 
 /** Parses the key, metadata and copies of a request. Invalid input throws `invalid_argument`. */
@@ -24,7 +24,7 @@ const notOurs = '?';
 
 /** Returns the client's causal metadata, or the empty string. The body takes precedence over the header. */
 export function causalMetadataOf(body: StoreBody | undefined, headers: IncomingHttpHeaders): string {
-  const given = fieldOf(body, 'causal-metadata') ?? headers['causal-metadata'] ?? '';
+  const given = bodyFieldOf(body, 'causal-metadata') ?? headers['causal-metadata'] ?? '';
   return typeof given === 'string' ? given : notOurs;
 }
 
@@ -34,7 +34,7 @@ export function requiredCopiesOf(
   headers: IncomingHttpHeaders,
   members: number,
 ): number | undefined {
-  const given = fieldOf(body, 'copies') ?? headers.copies;
+  const given = bodyFieldOf(body, 'copies') ?? headers.copies;
   if (given === undefined) return undefined;
   const copies = typeof given === 'string' && /^\d{1,4}$/.test(given) ? Number(given) : given;
   if (Number.isInteger(copies) && (copies as number) >= 1 && (copies as number) <= members) {

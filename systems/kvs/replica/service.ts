@@ -3,10 +3,10 @@ import { openStore } from 'holdfast/replicas';
 import { defineService, type ServiceContext, type ServiceDefinition } from 'holdfast/service';
 import { mainInstance } from './address.ts';
 import { readStoreBodies } from './body.ts';
-import type { KvsEnvironment, Mode } from './environment.ts';
+import type { InstanceMode, KvsEnvironment } from './environment.ts';
 import { addKeyRoutes } from './key-routes.ts';
-import { addPlainRoutes } from './plain-routes.ts';
-import { Responses } from './responses.ts';
+import { addStatelessRoutes } from './plain-routes.ts';
+import { StoreResponder } from './responses.ts';
 import { addVersionRoute } from './version-route.ts';
 import { addViewRoutes } from './view-routes.ts';
 
@@ -17,7 +17,7 @@ export interface KvsOptions {
 }
 
 /** The key-value store: by itself, as one of several replicas, or as a proxy of another instance. */
-export function kvs({ environment, end }: KvsOptions): ServiceDefinition {
+export function kvsService({ environment, end }: KvsOptions): ServiceDefinition {
   const { mode } = environment;
   const definition = { name: 'kvs', errorBody: ({ message }: { message: string }) => ({ error: message }) };
   if (mode.kind === 'proxy') {
@@ -37,7 +37,7 @@ export function kvs({ environment, end }: KvsOptions): ServiceDefinition {
     ...definition,
     calls: false,
     async http(app, context) {
-      app.register(async (scope) => addPlainRoutes(scope));
+      app.register(async (scope) => addStatelessRoutes(scope));
       await addStore(app, context, { environment, end, mode });
     },
   });
@@ -46,7 +46,7 @@ export function kvs({ environment, end }: KvsOptions): ServiceDefinition {
 async function addStore(
   app: FastifyInstance,
   context: ServiceContext,
-  options: KvsOptions & { readonly mode: Exclude<Mode, { kind: 'proxy' }> },
+  options: KvsOptions & { readonly mode: Exclude<InstanceMode, { kind: 'proxy' }> },
 ): Promise<void> {
   const { environment, mode, end } = options;
   const isReplicated = mode.kind === 'replica';
@@ -55,7 +55,7 @@ async function addStore(
   const store = await openStore(app, context, { ...place, causalWaitMs, antiEntropyMs, onFatal: end });
   app.register(async (scope) => {
     readStoreBodies(scope);
-    const routes = addKeyRoutes(scope, store, new Responses({ isReplicated }));
+    const routes = addKeyRoutes(scope, store, new StoreResponder({ isReplicated }));
     await context.serveDirectly?.(routes);
     if (isReplicated) addViewRoutes(scope, store, context);
     addVersionRoute(scope, store, context);

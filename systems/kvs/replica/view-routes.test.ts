@@ -2,7 +2,7 @@ import { nodeHost } from 'holdfast/host/node';
 import { type RunningService, startService } from 'holdfast/service';
 import { afterEach, expect, it } from 'vitest';
 import { readEnvironment } from './environment.ts';
-import { kvs } from './service.ts';
+import { kvsService } from './service.ts';
 
 /** Members of the view that neither VIEW nor PUT /view would accept. */
 
@@ -15,7 +15,7 @@ afterEach(() => service.drain(0));
 it('DELETE /view removes a member with an invalid address but rejects an invalid non-member', async () => {
   const environment = readEnvironment({ DATA_DIR: ':memory:' });
   const mode = { kind: 'replica', address, members: [address, ...odd], isAdded: false } as const;
-  service = await startService(kvs({ environment: { ...environment, mode }, end: () => {} }), {
+  service = await startService(kvsService({ environment: { ...environment, mode }, end: () => {} }), {
     host: nodeHost({ faultsAllowed: false }),
     env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent' },
   });

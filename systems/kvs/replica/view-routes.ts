@@ -3,7 +3,7 @@ import type { CausalStore, ViewChangeResult } from 'holdfast/causal-store';
 import type { ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import { addressForm, parseAddress } from './address.ts';
-import { fieldOf, type StoreBody } from './body.ts';
+import { bodyFieldOf, type StoreBody } from './body.ts';
 import { sendJson, sendRefusal, sendUnknownOutcome } from './responses.ts';
 
 interface ViewRoute {
@@ -67,7 +67,7 @@ function send(reply: FastifyReply, result: ViewChangeResult, address: string, pr
 }
 
 function textIn(body: StoreBody | undefined): string {
-  const address = fieldOf(body, 'socket-address');
+  const address = bodyFieldOf(body, 'socket-address');
   if (typeof address !== 'string' || !address.isWellFormed()) {
     throw new HoldfastError('invalid_argument', 'Send the replica as {"socket-address":"10.0.0.1:8090"}');
   }

@@ -4,7 +4,7 @@ import { Cluster, get, metadataOf, put } from '../testing/cluster.ts';
 import type { Instance } from '../testing/instance.ts';
 import { sendRawBytes } from './testing/raw.ts';
 import { newId } from './testing/rogue-peer.ts';
-import { hugeNumber, id, join, u8, varint, vector } from './testing/wire.ts';
+import { concatBytes, encodeId, encodeVector, hugeNumber, u8, varint } from './testing/wire.ts';
 
 /** Tests that each malformed request to a replica's port is refused without side effects. */
 
@@ -34,7 +34,7 @@ async function expectWell(): Promise<void> {
 }
 
 function token(...dots: readonly (readonly [string, number])[]): string {
-  return join(u8(1), varint(1), varint(0), vector(dots)).toString('base64url');
+  return concatBytes(u8(1), varint(1), varint(0), encodeVector(dots)).toString('base64url');
 }
 
 async function strangeTokens(): Promise<readonly unknown[]> {
@@ -48,8 +48,8 @@ async function strangeTokens(): Promise<readonly unknown[]> {
     token([ownOrigin, 1], [ownOrigin, 2]),
     token(...many),
     token(...many.slice(0, 4_000)),
-    join(u8(1), varint(1), varint(7), vector([[ownOrigin, 1]])).toString('base64url'),
-    join(u8(1), varint(1), varint(0), varint(hugeNumber), id(ownOrigin)).toString('base64url'),
+    concatBytes(u8(1), varint(1), varint(7), encodeVector([[ownOrigin, 1]])).toString('base64url'),
+    concatBytes(u8(1), varint(1), varint(0), varint(hugeNumber), encodeId(ownOrigin)).toString('base64url'),
     own.slice(0, -3),
     `${own}AAAA`,
     `${own}=`,
@@ -193,7 +193,7 @@ describe('malformed HTTP', () => {
     ['the preface of HTTP/2, then garbage', `PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n${'\u0001'.repeat(200)}`],
     ['the magic of links, then garbage', `HOLDLNK1${'\u00ff'.repeat(300)}`],
     ['half the magic', 'HOLDLN'],
-    ['a link with a frame of 4 GB', join(Buffer.from('HOLDLNK1'), Buffer.alloc(12, 0xff))],
+    ['a link with a frame of 4 GB', concatBytes(Buffer.from('HOLDLNK1'), Buffer.alloc(12, 0xff))],
   ])('malformed HTTP causes neither a success nor a server error: %s', async (_, bytes) => {
     const heard = await sendRawBytes(replica.port, bytes);
     expect(heard).not.toMatch(/^HTTP\/1.1 (2|50[0-4])/);

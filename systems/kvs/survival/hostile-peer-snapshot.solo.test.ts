@@ -10,22 +10,22 @@ import {
   lengthPrefixed,
   memberEntry,
   sendSnapshot,
+  singleChunkSnapshot,
   snapshotHeader,
-  whole,
   writesChunk,
 } from './testing/lies.ts';
 import { limits } from './testing/limits.ts';
-import { mutated } from './testing/mutation.ts';
+import { mutateBytes } from './testing/mutation.ts';
 import { newId, RoguePeer } from './testing/rogue-peer.ts';
 import { expectHealthyReplicas } from './testing/well.ts';
 import {
+  concatBytes,
+  encodeMemberChange,
+  encodeRecord,
+  encodeText,
   hugeNumber,
-  join,
-  member,
-  record,
   recordKinds,
   type TestRecordHead,
-  text,
   varint,
 } from './testing/wire.ts';
 
@@ -71,7 +71,7 @@ function headOf(rogue: RoguePeer, changes: Partial<TestRecordHead> = {}): TestRe
 }
 
 function write(rogue: RoguePeer, changes: Partial<TestRecordHead> = {}): Buffer {
-  return record(recordKinds.put, headOf(rogue, changes), text('rogue'), text('"rogue"'));
+  return encodeRecord(recordKinds.put, headOf(rogue, changes), encodeText('rogue'), encodeText('"rogue"'));
 }
 
 /** Returns a replica's incarnation and last sequence, read from one of its tokens. */
@@ -83,66 +83,77 @@ async function lastOf(replica: Instance): Promise<readonly [origin: string, sequ
 }
 
 /** These are built before the link opens, because building them takes longer than a peer may be silent. */
-const manyOrigins = finalChunk(join(varint(0), snapshotHeader({ applied: origins(200_000) })));
-const moreThanAStoreTakes = whole([], { applied: origins(130_000) });
+const manyOrigins = finalChunk(concatBytes(varint(0), snapshotHeader({ applied: origins(200_000) })));
+const moreThanAStoreTakes = singleChunkSnapshot([], { applied: origins(130_000) });
 
 describe('an invalid snapshot from a member', () => {
   it.each<[string, (rogue: RoguePeer) => Uint8Array]>([
     ['nothing', () => Buffer.alloc(0)],
     ['garbage', () => Buffer.alloc(1_000, 0xff)],
     ['a chunk of unknown kind', () => Buffer.of(9, 0)],
-    ['an end of unknown kind', () => join(writesChunk([]), varint(0), Buffer.of(9, 1, 2))],
+    ['an end of unknown kind', () => concatBytes(writesChunk([]), varint(0), Buffer.of(9, 1, 2))],
     ['an end with nothing in it', () => finalChunk(Buffer.alloc(0))],
-    ['a truncated write', (rogue) => whole([write(rogue)]).subarray(0, 20)],
+    ['a truncated write', (rogue) => singleChunkSnapshot([write(rogue)]).subarray(0, 20)],
     [
       'a write with an impossible length',
-      (rogue) => join(writesChunk([]), varint(hugeNumber), write(rogue)),
+      (rogue) => concatBytes(writesChunk([]), varint(hugeNumber), write(rogue)),
     ],
-    ['a record that is not a write', (rogue) => whole([member(headOf(rogue), other.address, false)])],
-    ['a record of unknown kind', (rogue) => whole([record(77, headOf(rogue))])],
-    ['a stamp out of range', (rogue) => whole([write(rogue, { stamp: hugeNumber })])],
-    ['a dot out of range', (rogue) => whole([write(rogue, { sequence: hugeNumber })])],
-    ['a maximum stamp out of range', (rogue) => whole([write(rogue)], { stampMax: hugeNumber })],
-    ['a horizon out of range', (rogue) => whole([write(rogue)], { horizon: hugeNumber })],
-    ['a truncated header', (rogue) => whole([write(rogue)], { lives: [Buffer.of(1)] })],
-    ['a vector of more origins than bytes', () => finalChunk(join(varint(0), varint(hugeNumber)))],
+    [
+      'a record that is not a write',
+      (rogue) => singleChunkSnapshot([encodeMemberChange(headOf(rogue), other.address, false)]),
+    ],
+    ['a record of unknown kind', (rogue) => singleChunkSnapshot([encodeRecord(77, headOf(rogue))])],
+    ['a stamp out of range', (rogue) => singleChunkSnapshot([write(rogue, { stamp: hugeNumber })])],
+    ['a dot out of range', (rogue) => singleChunkSnapshot([write(rogue, { sequence: hugeNumber })])],
+    [
+      'a maximum stamp out of range',
+      (rogue) => singleChunkSnapshot([write(rogue)], { stampMax: hugeNumber }),
+    ],
+    ['a horizon out of range', (rogue) => singleChunkSnapshot([write(rogue)], { horizon: hugeNumber })],
+    ['a truncated header', (rogue) => singleChunkSnapshot([write(rogue)], { lives: [Buffer.of(1)] })],
+    ['a vector of more origins than bytes', () => finalChunk(concatBytes(varint(0), varint(hugeNumber)))],
     ['a vector of too many origins', () => manyOrigins],
     [
       'a list length beyond the data',
-      () => finalChunk(join(varint(0), snapshotHeader().subarray(0, 5), varint(2 ** 40))),
+      () => finalChunk(concatBytes(varint(0), snapshotHeader().subarray(0, 5), varint(2 ** 40))),
     ],
-    ['a sequence out of range', () => whole([], { applied: [[newId(), hugeNumber]] })],
+    ['a sequence out of range', () => singleChunkSnapshot([], { applied: [[newId(), hugeNumber]] })],
     [
       'a claim out of range',
-      () => whole([], { steps: [claimEntry(newId(), newId(), 1, sequenceMax + 1)] }),
+      () => singleChunkSnapshot([], { steps: [claimEntry(newId(), newId(), 1, sequenceMax + 1)] }),
     ],
     ['more origins than a store takes', () => moreThanAStoreTakes],
-    ['a write of another group', (rogue) => whole([write(rogue, { group: 7 })])],
+    ['a write of another group', (rogue) => singleChunkSnapshot([write(rogue, { group: 7 })])],
     [
       'too long a key',
-      (rogue) => whole([record(recordKinds.put, headOf(rogue), text('k'.repeat(2_000)), text('1'))]),
+      (rogue) =>
+        singleChunkSnapshot([
+          encodeRecord(recordKinds.put, headOf(rogue), encodeText('k'.repeat(2_000)), encodeText('1')),
+        ]),
     ],
     [
       'an incarnation with a stamp out of range',
-      (rogue) => whole([], { lives: [incarnationEntry(rogue.origin, newId(), 1, hugeNumber)] }),
+      (rogue) =>
+        singleChunkSnapshot([], { lives: [incarnationEntry(rogue.origin, newId(), 1, hugeNumber)] }),
     ],
     [
       'a member change with a stamp out of range',
       (rogue) =>
-        whole([], {
+        singleChunkSnapshot([], {
           members: [memberEntry(other.address, false, { stamp: hugeNumber, origin: rogue.origin })],
         }),
     ],
     [
       'a member change with a rank above the operator rank',
       (rogue) =>
-        whole([], {
+        singleChunkSnapshot([], {
           members: [memberEntry(other.address, false, { rank: 255, stamp: 1, origin: rogue.origin })],
         }),
     ],
     [
       'a member without an address',
-      () => whole([], { members: [memberEntry('nowhere', true, { stamp: 1, origin: newId() })] }),
+      () =>
+        singleChunkSnapshot([], { members: [memberEntry('nowhere', true, { stamp: 1, origin: newId() })] }),
     ],
   ])(
     'an invalid snapshot closes the link: %s',
@@ -159,7 +170,7 @@ describe('an invalid snapshot from a member', () => {
     await asMember(async (rogue) => {
       const [origin, last] = await lastOf(target);
       await sendSnapshot(rogue, [
-        lengthPrefixed(whole([write(rogue)], { applied: [[origin, last + 100]] })),
+        lengthPrefixed(singleChunkSnapshot([write(rogue)], { applied: [[origin, last + 100]] })),
       ]);
       await until(async () => rogue.downs > 0, 'the link is broken off', limits.waitMs);
     });
@@ -183,8 +194,13 @@ describe('an invalid snapshot from a member', () => {
       // Each stream that stays open blocks for ten seconds.
       for (let round = 0; round < 6; round++) {
         const { ups } = rogue;
-        const changed = record(recordKinds.put, headOf(rogue), text('changed'), text('"changed"'));
-        const lie = mutated(whole([changed]), prng);
+        const changed = encodeRecord(
+          recordKinds.put,
+          headOf(rogue),
+          encodeText('changed'),
+          encodeText('"changed"'),
+        );
+        const lie = mutateBytes(singleChunkSnapshot([changed]), prng);
         await sendSnapshot(rogue, [lengthPrefixed(lie)]);
         if (rogue.ups === ups) await rogue.again();
         await rogue.enter();
@@ -201,7 +217,7 @@ describe('an incomplete or unsolicited snapshot stream', () => {
     ['a chunk over the bound', () => [lengthPrefixed(Buffer.alloc(10), 5 * mib)], /too long/],
     [
       'a chunk shorter than its declared length',
-      (rogue) => [lengthPrefixed(whole([write(rogue)]), 90_000)],
+      (rogue) => [lengthPrefixed(singleChunkSnapshot([write(rogue)]), 90_000)],
       /.*/,
     ],
     ['half a length', () => [Buffer.of(1, 0)], /.*/],
@@ -231,7 +247,7 @@ describe('an incomplete or unsolicited snapshot stream', () => {
     '%s is ignored',
     async (_, head) => {
       await asMember(async (rogue) => {
-        await sendSnapshot(rogue, [lengthPrefixed(whole([write(rogue)]))], head);
+        await sendSnapshot(rogue, [lengthPrefixed(singleChunkSnapshot([write(rogue)]))], head);
       });
     },
     60_000,
@@ -242,13 +258,15 @@ describe('a snapshot with false metadata', () => {
   it.each<[string, () => Promise<Uint8Array>]>([
     [
       'records that were never written',
-      async () => whole([], { applied: [[newId(), 5]], stable: [[newId(), 5]] }),
+      async () => singleChunkSnapshot([], { applied: [[newId(), 5]], stable: [[newId(), 5]] }),
     ],
     [
       'a wrong node for an incarnation',
       async () => {
         const [origin] = await lastOf(other);
-        return whole([], { lives: [incarnationEntry(origin, newId(), hugeNumber, Date.now() * 1024)] });
+        return singleChunkSnapshot([], {
+          lives: [incarnationEntry(origin, newId(), hugeNumber, Date.now() * 1024)],
+        });
       },
     ],
     [
@@ -260,7 +278,7 @@ describe('a snapshot with false metadata', () => {
           claimEntry(origin, own, sequenceMax, sequenceMax),
           claimEntry(own, origin, 1, sequenceMax),
         ];
-        return whole([], { steps, claims: [[origin, 2 ** 47]] });
+        return singleChunkSnapshot([], { steps, claims: [[origin, 2 ** 47]] });
       },
     ],
   ])(

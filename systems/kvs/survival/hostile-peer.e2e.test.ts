@@ -8,20 +8,20 @@ import { limits } from './testing/limits.ts';
 import { newId, RoguePeer } from './testing/rogue-peer.ts';
 import { expectHealthyReplicas } from './testing/well.ts';
 import {
+  concatBytes,
+  encodeId,
+  encodeMemberChange,
+  encodeOpening,
+  encodeRecord,
+  encodeRecords,
+  encodeText,
+  encodeVector,
   hugeNumber,
-  id,
-  join,
-  member,
-  messages,
-  opening,
-  record,
+  messageKinds,
   recordKinds,
-  records,
   type TestRecordHead,
-  text,
   u8,
   varint,
-  vector,
 } from './testing/wire.ts';
 
 /**
@@ -60,15 +60,21 @@ describe('a peer that was not admitted', () => {
     ['greets as another group', (rogue) => rogue.greet([], { group: 7 })],
     ['greets with 100,000 origins', (rogue) => rogue.greet(origins(100_000))],
     ['greets with sequences out of range', (rogue) => rogue.greet([[newId(), hugeNumber]])],
-    ['sends unrequested records', (rogue) => rogue.say(messages.records, records(1, [Buffer.alloc(9)]))],
+    [
+      'sends unrequested records',
+      (rogue) => rogue.say(messageKinds.records, encodeRecords(1, [Buffer.alloc(9)])),
+    ],
     ['says the replica was restored', (rogue) => strange(rogue, 'restored')],
     ['says the replica was removed', (rogue) => strange(rogue, 'fenced')],
     ['says the replica must rejoin', (rogue) => strange(rogue, 'rejoin')],
     [
       'acknowledges records that it never received',
-      (rogue) => rogue.say(messages.ack, join(id(newId()), varint(hugeNumber))),
+      (rogue) => rogue.say(messageKinds.ack, concatBytes(encodeId(newId()), varint(hugeNumber))),
     ],
-    ['pulls all records', (rogue) => rogue.say(messages.pull, join(varint(1), vector([])))],
+    [
+      'pulls all records',
+      (rogue) => rogue.say(messageKinds.pull, concatBytes(varint(1), encodeVector([]))),
+    ],
     [
       'begins a snapshot',
       (rogue) => void sendSnapshot(rogue, [lengthPrefixed(Buffer.alloc(1_000, 0xff))], { epoch: 1 }),
@@ -84,7 +90,7 @@ describe('a peer that was not admitted', () => {
         // Link messages are ordered, so a response to this greeting proves that the earlier ones were
         // handled.
         rogue.greet();
-        await until(async () => rogue.heard.has(messages.verdict) || rogue.downs > 0, 'it was heard');
+        await until(async () => rogue.heard.has(messageKinds.verdict) || rogue.downs > 0, 'it was heard');
       });
       expect((await get(target, 'own', metadataOf(kept))).status).toBe(404);
       expect((await get(target, key, metadataOf(kept))).body.value).toBe(1);
@@ -96,8 +102,11 @@ describe('a peer that was not admitted', () => {
 
 describe('an admitted peer', () => {
   it.each<[string, (rogue: RoguePeer) => readonly Uint8Array[]]>([
-    ['members without an address', (rogue) => [member(headOf(rogue), 'nowhere', true)]],
-    ['a member with a long address', (rogue) => [member(headOf(rogue), `${'h'.repeat(9_000)}:80`, true)]],
+    ['members without an address', (rogue) => [encodeMemberChange(headOf(rogue), 'nowhere', true)]],
+    [
+      'a member with a long address',
+      (rogue) => [encodeMemberChange(headOf(rogue), `${'h'.repeat(9_000)}:80`, true)],
+    ],
     ['its own incarnation as abandoned', (rogue) => [abandoning(rogue, rogue.origin), write(rogue)]],
     ['another incarnation as abandoned', (rogue) => [abandoning(rogue, newId()), write(rogue)]],
     [
@@ -111,7 +120,7 @@ describe('an admitted peer', () => {
     ['a record far ahead', (rogue) => [write(rogue, { sequence: hugeNumber })]],
     ['records whose dependencies never arrive', (rogue) => waiting(rogue)],
     ['a record that depends on itself', (rogue) => [write(rogue, { dependencies: [[rogue.origin, 5]] })]],
-    ['a record of unknown kind', (rogue) => [record(77, headOf(rogue))]],
+    ['a record of unknown kind', (rogue) => [encodeRecord(77, headOf(rogue))]],
     ['half a record', (rogue) => [write(rogue).subarray(0, 20)]],
     ['an empty record', () => [Buffer.alloc(0)]],
   ])(
@@ -122,7 +131,9 @@ describe('an admitted peer', () => {
         rogue.send(...attack(rogue));
         const pulls = rogue.pulls;
         await until(async () => rogue.pulls > pulls || rogue.downs > 0, 'it was heard', limits.waitMs);
-        const token = join(u8(1), varint(1), varint(0), vector([[rogue.origin, 1]])).toString('base64url');
+        const token = concatBytes(u8(1), varint(1), varint(0), encodeVector([[rogue.origin, 1]])).toString(
+          'base64url',
+        );
         for (const replica of cluster.replicas) {
           expect([200, 404, 503]).toContain((await get(replica, 'rogue', token)).status);
         }
@@ -141,9 +152,9 @@ describe('an admitted peer', () => {
       const origin = token.subarray(4, 12).toString('hex');
       const last = sequenceIn(token.subarray(12));
       for (let ahead = 1; ahead <= 3; ahead++) {
-        const key = text('forged');
+        const key = encodeText('forged');
         const head = { origin, sequence: last + ahead, stamp: Date.now() * 1024 };
-        rogue.send(record(recordKinds.put, head, key, text('1')));
+        rogue.send(encodeRecord(recordKinds.put, head, key, encodeText('1')));
       }
       await until(async () => rogue.downs > 0, 'the link is broken off', limits.waitMs);
       expect((await get(target, 'forged')).status).toBe(404);
@@ -176,21 +187,32 @@ function strange(rogue: RoguePeer, judgement: 'restored' | 'fenced' | 'rejoin'):
 }
 
 function write(rogue: RoguePeer, changes: Partial<TestRecordHead> = {}): Buffer {
-  return record(recordKinds.put, headOf(rogue, changes), text('rogue'), text('"rogue"'));
+  return encodeRecord(recordKinds.put, headOf(rogue, changes), encodeText('rogue'), encodeText('"rogue"'));
 }
 
 function again(rogue: RoguePeer, stamp: number): Buffer {
-  const first = join(varint(stamp), id(rogue.origin), varint(1));
-  return record(recordKinds.putAgain, headOf(rogue), first, text('rogue'), text('"rogue"'));
+  const first = concatBytes(varint(stamp), encodeId(rogue.origin), varint(1));
+  return encodeRecord(
+    recordKinds.putAgain,
+    headOf(rogue),
+    first,
+    encodeText('rogue'),
+    encodeText('"rogue"'),
+  );
 }
 
 function abandoning(rogue: RoguePeer, origin: string): Buffer {
-  return opening(headOf(rogue), { node: rogue.node, address: rogue.address, abandons: [origin] });
+  return encodeOpening(headOf(rogue), { node: rogue.node, address: rogue.address, abandons: [origin] });
 }
 
 function vouching(rogue: RoguePeer, origin: string): Buffer {
   const vouches = [[origin, 2 ** 48] as const];
-  return opening(headOf(rogue), { node: rogue.node, address: rogue.address, vouches, handsIn: 2 ** 40 });
+  return encodeOpening(headOf(rogue), {
+    node: rogue.node,
+    address: rogue.address,
+    vouches,
+    handsIn: 2 ** 40,
+  });
 }
 
 function waiting(rogue: RoguePeer): Buffer[] {

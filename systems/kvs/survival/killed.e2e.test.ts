@@ -1,6 +1,6 @@
 import { afterEach, it } from 'vitest';
 import { Cluster } from '../testing/cluster.ts';
-import { Load } from './testing/load.ts';
+import { ContinuousLoad } from './testing/load.ts';
 
 let cluster: Cluster;
 
@@ -8,7 +8,7 @@ afterEach(() => cluster?.stop());
 
 it('no acknowledged write is lost when all replicas are killed with -9 three times', async () => {
   cluster = await Cluster.start(3);
-  const load = new Load(cluster.replicas, 4).start();
+  const load = new ContinuousLoad(cluster.replicas, 4).start();
   for (let round = 0; round < 3; round++) {
     await load.more(150);
     await Promise.all(cluster.replicas.map((replica) => replica.kill()));

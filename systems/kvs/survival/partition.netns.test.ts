@@ -1,20 +1,20 @@
 import { until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { metadataOf, type Replica, type ReplicaResponse } from './testing/replica.ts';
-import { WiredCluster } from './testing/wired-cluster.ts';
+import { NamespacedCluster } from './testing/wired-cluster.ts';
 
 /**
  * Each replica runs in its own network namespace, and its link is taken down. The replicas take no part in
  * causing the partition, and no connection is notified of it.
  */
 
-let cluster: WiredCluster;
+let cluster: NamespacedCluster;
 let alone: Replica;
 let second: Replica;
 let third: Replica;
 
 beforeAll(async () => {
-  cluster = await WiredCluster.start(3);
+  cluster = await NamespacedCluster.start(3);
   [alone, second, third] = cluster.replicas as [Replica, Replica, Replica];
 }, 60_000);
 

@@ -1,14 +1,14 @@
 import { until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { metadataOf, type Replica } from './testing/replica.ts';
-import { WiredCluster } from './testing/wired-cluster.ts';
+import { NamespacedCluster } from './testing/wired-cluster.ts';
 
-let cluster: WiredCluster;
+let cluster: NamespacedCluster;
 let alone: Replica;
 let second: Replica;
 
 beforeAll(async () => {
-  cluster = await WiredCluster.start(3);
+  cluster = await NamespacedCluster.start(3);
   [alone, second] = cluster.replicas as [Replica, Replica, Replica];
 }, 60_000);
 

@@ -5,7 +5,7 @@ import { freePort, type ServiceResponse, until } from 'holdfast/service/testing'
 import { type Environment, Instance } from './instance.ts';
 
 /** Metadata that a client carries from response to request. */
-export type Metadata = unknown;
+export type CausalMetadata = unknown;
 
 /** Replica processes, each with its own data folder, and the faults that tests inject into them. */
 export class Cluster {
@@ -124,16 +124,16 @@ export function put(
   at: Instance,
   key: string,
   value: unknown,
-  metadata: Metadata = null,
+  metadata: CausalMetadata = null,
 ): Promise<ServiceResponse> {
   return at.ask('PUT', pathOf(key), { value, 'causal-metadata': metadata });
 }
 
-export function get(at: Instance, key: string, metadata: Metadata = null): Promise<ServiceResponse> {
+export function get(at: Instance, key: string, metadata: CausalMetadata = null): Promise<ServiceResponse> {
   return at.ask('GET', pathOf(key), { 'causal-metadata': metadata });
 }
 
-export function del(at: Instance, key: string, metadata: Metadata = null): Promise<ServiceResponse> {
+export function del(at: Instance, key: string, metadata: CausalMetadata = null): Promise<ServiceResponse> {
   return at.ask('DELETE', pathOf(key), { 'causal-metadata': metadata });
 }
 
@@ -145,6 +145,6 @@ function pathOf(key: string): string {
   return `/kvs/${encodeURIComponent(key)}`;
 }
 
-export function metadataOf({ body }: ServiceResponse): Metadata {
+export function metadataOf({ body }: ServiceResponse): CausalMetadata {
   return body['causal-metadata'];
 }

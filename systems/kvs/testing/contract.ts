@@ -11,19 +11,19 @@ const contract = JSON.parse(readFileSync(file, 'utf8')) as Json;
 const methods = ['get', 'put', 'post', 'delete', 'patch'];
 
 /** Lists the documented responses, such as `PUT /kvs/{key} 201`. */
-export function documented(): string[] {
+export function documentedResponses(): string[] {
   return operations().flatMap(({ name, operation }) =>
     Object.keys(operation.responses as Json).map((status) => `${name} ${status}`),
   );
 }
 
 /** Lists the documented routes, such as `PUT /kvs/{key}`. */
-export function routes(): string[] {
+export function documentedRoutes(): string[] {
   return operations().map(({ name }) => name);
 }
 
 /** Returns the ways in which a response violates the document. */
-export function problemsOf(route: string, status: number, body: unknown): string[] {
+export function contractViolationsOf(route: string, status: number, body: unknown): string[] {
   const operation = operations().find(({ name }) => name === route)?.operation;
   if (operation === undefined) return [`${route} is not documented`];
   const response = (operation.responses as Json)[String(status)];

@@ -1,20 +1,20 @@
 import type { Host, Timer } from 'holdfast/host';
 import type { Journal } from 'holdfast/journal';
-import type { Entry, RequestId } from './core/entries.ts';
-import type { Decision, Ledger, Order } from './core/ledger.ts';
+import type { LedgerEntry, RequestId } from './core/entries.ts';
+import type { Order, ReservationDecision, StockLedger } from './core/ledger.ts';
 import { Stock } from './core/stock.ts';
 import { limits } from './limits.ts';
 import { encodeEntry, snapshotOf } from './wire.ts';
 
 /** The result that the caller receives. */
 export type StockResult =
-  | Decision['verdict']
+  | ReservationDecision['verdict']
   /** `full` and `busy`: nothing was changed. `late`: the write is pending, and may still take effect. */
   | { readonly kind: 'unwritten'; readonly why: 'full' | 'busy' | 'late' };
 
-export interface CatalogParts {
+export interface CatalogDependencies {
   readonly host: Pick<Host, 'clock'>;
-  readonly ledger: Ledger;
+  readonly ledger: StockLedger;
   /** Undefined if nothing is persisted. */
   readonly journal: Journal | undefined;
   readonly restockMs: number;
@@ -41,11 +41,11 @@ interface Waiting {
  * invalidations.
  */
 export class Catalog {
-  readonly #parts: CatalogParts;
+  readonly #parts: CatalogDependencies;
   /** The stock that readers see, which excludes entries that are not durable yet. */
   readonly #visible: Stock;
   /** Durable entries that become visible at the end of this turn. */
-  #durable: Entry[] = [];
+  #durable: LedgerEntry[] = [];
   #appended = 0;
   #visibleEntries = 0;
   #waiting: Waiting[] = [];
@@ -56,7 +56,7 @@ export class Catalog {
   #snapshotNotBeforeMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
-  constructor(parts: CatalogParts) {
+  constructor(parts: CatalogDependencies) {
     this.#parts = parts;
     this.#visible = new Stock(parts.ledger.stock.holdings);
     this.#restocking = this.#restockLater();
@@ -87,7 +87,7 @@ export class Catalog {
     else journal.close(done);
   }
 
-  #settle({ verdict, entry }: Decision, done: (result: StockResult) => void): void {
+  #settle({ verdict, entry }: ReservationDecision, done: (result: StockResult) => void): void {
     if (entry !== undefined && !this.#append(entry)) {
       const why = this.#parts.journal?.refusing === 'full' ? 'full' : 'busy';
       this.#compactWhenDue();
@@ -101,7 +101,7 @@ export class Catalog {
   }
 
   /** Returns false, with no change, if the journal rejects the entry. */
-  #append(entry: Entry): boolean {
+  #append(entry: LedgerEntry): boolean {
     const { journal, ledger } = this.#parts;
     const durable = (): void => {
       this.#durable.push(entry);

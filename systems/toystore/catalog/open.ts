@@ -7,13 +7,13 @@ import {
   type Replay,
 } from 'holdfast/journal';
 import { HoldfastError, MalformedBytes, type Observe } from 'holdfast/std';
-import { Catalog, type CatalogParts } from './catalog.ts';
-import type { Entry, Product } from './core/entries.ts';
-import { Ledger } from './core/ledger.ts';
+import { Catalog, type CatalogDependencies } from './catalog.ts';
+import type { LedgerEntry, Product } from './core/entries.ts';
+import { StockLedger } from './core/ledger.ts';
 import { limits } from './limits.ts';
-import { decodeEntry, encodeEntry, readPart } from './wire.ts';
+import { decodeEntry, encodeEntry, readSnapshotPart } from './wire.ts';
 
-export interface CatalogOptions extends Pick<CatalogParts, 'restockMs' | 'publish'> {
+export interface CatalogOptions extends Pick<CatalogDependencies, 'restockMs' | 'publish'> {
   readonly host: Pick<Host, 'clock' | 'disk'>;
   /** The journal's folder. If undefined, nothing is persisted. */
   readonly folder: string | undefined;
@@ -45,7 +45,7 @@ export type OpenedCatalog =
  */
 export function openCatalog(options: CatalogOptions, done: (opened: OpenedCatalog) => void): void {
   if (options.folder === undefined) {
-    const ledger = new Ledger();
+    const ledger = new StockLedger();
     ledger.enter({ kind: 'opened', products: options.products() });
     const catalog = new Catalog({ ...options, ledger, journal: undefined });
     options.host.clock.setTimer(0, () => done({ ok: true, catalog, damage: [] }));
@@ -106,7 +106,7 @@ function openWith(
     if (ledger.stock.holdings.length > 0) return run();
 
     // This is the first start, so the products become the first entry.
-    let entry: Entry;
+    let entry: LedgerEntry;
     try {
       entry = { kind: 'opened', products: options.products() };
     } catch (error) {
@@ -121,13 +121,13 @@ function openWith(
 
 /** Rebuilds the ledger from the journal. The bytes are intact, and their content is validated here. */
 class Replaying implements Replay {
-  ledger = new Ledger();
+  ledger = new StockLedger();
   /** The first decoding error. Nothing after it is read. */
   unreadable: string | undefined;
 
   snapshot(part: Uint8Array): void {
     this.#read(() => {
-      this.ledger = readPart(this.ledger, part);
+      this.ledger = readSnapshotPart(this.ledger, part);
     });
   }
 

@@ -1,7 +1,7 @@
 import { HoldfastError } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
 import { readEnvironment } from './environment.ts';
-import { csvOf, parseProductsCsv, readProducts } from './products-file.ts';
+import { parseProductsCsv, productsToCsv, readProducts } from './products-file.ts';
 
 const head = 'name,price,quantity';
 const read = (text: string) => parseProductsCsv(Buffer.from(text), 'f');
@@ -68,7 +68,7 @@ describe('the list of toys', () => {
       'Total',
     ];
     const products = names.map((name, index) => ({ name, price: index / 4, quantity: index }));
-    expect(read(csvOf(products))).toEqual(products);
+    expect(read(productsToCsv(products))).toEqual(products);
     expect(read(`${head}\n12" doll,1,1`)).toEqual([{ name: '12" doll', price: 1, quantity: 1 }]);
   });
 

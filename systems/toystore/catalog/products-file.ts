@@ -83,7 +83,7 @@ function numberOf(row: Row, column: 'price' | 'quantity', mark: DecimalMark | un
 const problem = ({ line }: Row, what: string): Error => new Error(`line ${line} has ${what}.`);
 
 /** Writes the products in the form that `parseProductsCsv` reads. */
-export function csvOf(products: readonly Product[]): string {
+export function productsToCsv(products: readonly Product[]): string {
   const lines = products.map(({ name, price, quantity }) => `${csvField(name)},${price},${quantity}\n`);
   return `${columns.join()}\n${lines.join('')}`;
 }

@@ -1,11 +1,11 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { ServiceContext } from 'holdfast/service';
 import { unreachable } from 'holdfast/std';
-import { refusals, sendError } from '../errors.ts';
+import { refusalResponses, sendError } from '../errors.ts';
 import type { Catalog, StockResult } from './catalog.ts';
 import { quantityLeft, type Stock, type StockedProduct } from './core/stock.ts';
 import { limits } from './limits.ts';
-import { csvOf } from './products-file.ts';
+import { productsToCsv } from './products-file.ts';
 import { parseOrder, productNameFromUrl, requestIdOf } from './requests.ts';
 
 /**
@@ -29,7 +29,7 @@ export function addProductRoutes(app: FastifyInstance, catalog: Catalog): void {
     });
     app.get(`/catalog.csv${end}`, async (_request, reply) => {
       const products = await read(catalog, (stock) => stock.holdings.map(productOf));
-      return reply.type('text/csv; charset=utf-8').send(csvOf(products));
+      return reply.type('text/csv; charset=utf-8').send(productsToCsv(products));
     });
     app.get<{ Params: { name: string } }>(`/products/:name${end}`, ({ params }, reply) =>
       lookUp(params.name, reply),
@@ -87,7 +87,7 @@ const accountOf = (holding: StockedProduct) => {
 function sendRefusal(reply: FastifyReply, result: Exclude<StockResult, { kind: 'taken' }>): FastifyReply {
   switch (result.kind) {
     case 'refused':
-      return sendError(reply, ...refusals[result.why]);
+      return sendError(reply, ...refusalResponses[result.why]);
     case 'released':
       return sendError(reply, 409, 'the request was released: it takes no stock any more');
     case 'settled':

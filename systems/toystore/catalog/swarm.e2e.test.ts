@@ -8,7 +8,7 @@ import {
   swarm,
 } from 'holdfast/simulator';
 import { expect, it } from 'vitest';
-import { PurchaseChecker, toys } from './testing/books.ts';
+import { initialStock, PurchaseChecker } from './testing/books.ts';
 import { SimulatedCatalog } from './testing/simulated-catalog.ts';
 import { SimulatedFrontEnd } from './testing/simulated-front-end.ts';
 
@@ -67,7 +67,7 @@ class SellingSwarm implements Subject {
       },
       () => {},
     );
-    const wrong = Object.keys(toys).find((name) => taken[name] !== this.books.soldOf(name));
+    const wrong = Object.keys(initialStock).find((name) => taken[name] !== this.books.soldOf(name));
     return wrong && `${taken[wrong]} ${wrong} were taken, ${this.books.soldOf(wrong)} sold`;
   }
 

@@ -1,15 +1,15 @@
 import { MalformedBytes } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
-import type { Entry } from './core/entries.ts';
-import { Ledger } from './core/ledger.ts';
-import { decodeEntry, encodeEntry, readPart, snapshotOf } from './wire.ts';
+import type { LedgerEntry } from './core/entries.ts';
+import { StockLedger } from './core/ledger.ts';
+import { decodeEntry, encodeEntry, readSnapshotPart, snapshotOf } from './wire.ts';
 
 /**
  * Golden encodings that existing disks rely on. A change makes journals unreadable, so it needs a new version
  * and a reader for the old one.
  */
 const tux = { name: 'Tux', quantity: 3 };
-const golden: readonly (readonly [Entry, string])[] = [
+const golden: readonly (readonly [LedgerEntry, string])[] = [
   [
     { kind: 'opened', products: [{ name: 'Tux', price: 15.99, quantity: 100 }] },
     '010101035475780531352e393964',
@@ -45,7 +45,7 @@ describe('a catalog journal entry', () => {
 });
 
 it('a catalog snapshot matches the golden encoding and round-trips', () => {
-  const ledger = new Ledger();
+  const ledger = new StockLedger();
   for (const [entry] of golden.slice(0, 7)) ledger.enter(entry);
   const next = snapshotOf(ledger);
   const parts = [next(), next()];
@@ -54,8 +54,10 @@ it('a catalog snapshot matches the golden encoding and round-trips', () => {
     '0101ab0201035475780531352e393964000603',
     '020300ac02020354757803000104000102c3a4020354757803',
   ]);
-  const read = parts.reduce((made, part) => readPart(made, part as Uint8Array), new Ledger());
+  const read = parts.reduce((made, part) => readSnapshotPart(made, part as Uint8Array), new StockLedger());
   expect(read).toEqual(ledger);
-  expect(() => readPart(new Ledger(), Buffer.from('0102', 'hex'))).toThrow('It has version 2, not 1.');
-  expect(() => readPart(new Ledger(), Buffer.from('03', 'hex'))).toThrow('no part of kind 3');
+  expect(() => readSnapshotPart(new StockLedger(), Buffer.from('0102', 'hex'))).toThrow(
+    'It has version 2, not 1.',
+  );
+  expect(() => readSnapshotPart(new StockLedger(), Buffer.from('03', 'hex'))).toThrow('no part of kind 3');
 });

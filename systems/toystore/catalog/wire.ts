@@ -1,8 +1,15 @@
 import { ByteReader, ByteWriter, MalformedBytes, unreachable } from 'holdfast/std';
-import type { Entry, Product, ProductQuantity, Refusal, RequestId, Verdict } from './core/entries.ts';
-import { Ledger } from './core/ledger.ts';
+import type {
+  LedgerEntry,
+  Product,
+  ProductQuantity,
+  PurchaseRefusal,
+  RequestId,
+  ReservationOutcome,
+} from './core/entries.ts';
+import { StockLedger } from './core/ledger.ts';
 import { Stock, type StockedProduct } from './core/stock.ts';
-import { Verdicts } from './core/verdicts.ts';
+import { ReservationOutcomes } from './core/verdicts.ts';
 import { limits } from './limits.ts';
 
 /**
@@ -14,11 +21,11 @@ export const wireVersion = 1;
 
 const kinds = { opened: 1, taken: 2, refused: 3, released: 4, restocked: 5 } as const;
 const parts = { stock: 1, verdicts: 2 } as const;
-const refusals: readonly Refusal[] = ['unknown-product', 'not-enough-stock'];
+const refusals: readonly PurchaseRefusal[] = ['unknown-product', 'not-enough-stock'];
 
 const writer = new ByteWriter();
 
-export function encodeEntry(entry: Entry): Uint8Array {
+export function encodeEntry(entry: LedgerEntry): Uint8Array {
   writer.u8(kinds[entry.kind]);
   switch (entry.kind) {
     case 'opened':
@@ -51,14 +58,14 @@ export function encodeEntry(entry: Entry): Uint8Array {
 }
 
 /** Throws `MalformedBytes` for data that no version up to this one writes. */
-export function decodeEntry(bytes: Uint8Array): Entry {
+export function decodeEntry(bytes: Uint8Array): LedgerEntry {
   const reader = new ByteReader(bytes);
   const entry = readEntry(reader);
   reader.end();
   return entry;
 }
 
-function readEntry(reader: ByteReader): Entry {
+function readEntry(reader: ByteReader): LedgerEntry {
   const kind = reader.u8();
   switch (kind) {
     case kinds.opened:
@@ -92,7 +99,7 @@ function readEntry(reader: ByteReader): Entry {
 }
 
 /** Captures the ledger now and yields it in parts, unaffected by later changes. */
-export function snapshotOf({ stock, verdicts }: Ledger): () => Uint8Array | undefined {
+export function snapshotOf({ stock, verdicts }: StockLedger): () => Uint8Array | undefined {
   writer.u8(parts.stock);
   writer.varint(wireVersion);
   writer.varint(verdicts.settledBelow);
@@ -126,7 +133,7 @@ export function snapshotOf({ stock, verdicts }: Ledger): () => Uint8Array | unde
 }
 
 /** Applies the next part of a snapshot and returns the ledger. Throws `MalformedBytes`. */
-export function readPart(ledger: Ledger, bytes: Uint8Array): Ledger {
+export function readSnapshotPart(ledger: StockLedger, bytes: Uint8Array): StockLedger {
   const reader = new ByteReader(bytes);
   const kind = reader.u8();
   if (kind === parts.stock) {
@@ -134,7 +141,7 @@ export function readPart(ledger: Ledger, bytes: Uint8Array): Ledger {
     const settledBelow = reader.varint();
     const stock = new Stock(list(reader, readHolding));
     reader.end();
-    return new Ledger(stock, new Verdicts(settledBelow));
+    return new StockLedger(stock, new ReservationOutcomes(settledBelow));
   }
   if (kind !== parts.verdicts) throw new MalformedBytes(`A snapshot has no part of kind ${kind}.`);
   for (const [id, verdict] of list(reader, (each) => [readId(each), readVerdict(each)] as const)) {
@@ -189,19 +196,19 @@ function readHolding(reader: ByteReader): StockedProduct {
   return { ...product, restocked, taken, released: reader.varint() };
 }
 
-function readRefusal(reader: ByteReader): Refusal {
+function readRefusal(reader: ByteReader): PurchaseRefusal {
   const why = refusals[reader.u8()];
   if (why === undefined) throw new MalformedBytes('There is no such refusal.');
   return why;
 }
 
-function writeVerdict(verdict: Verdict): void {
+function writeVerdict(verdict: ReservationOutcome): void {
   writer.u8(kinds[verdict.kind]);
   if (verdict.kind === 'taken') writePieces(verdict.pieces);
   else writer.u8(verdict.kind === 'refused' ? refusals.indexOf(verdict.why) : verdict.isBack ? 1 : 0);
 }
 
-function readVerdict(reader: ByteReader): Verdict {
+function readVerdict(reader: ByteReader): ReservationOutcome {
   const kind = reader.u8();
   if (kind === kinds.taken) return { kind: 'taken', pieces: readPieces(reader) };
   if (kind === kinds.refused) return { kind: 'refused', why: readRefusal(reader) };

@@ -1,10 +1,10 @@
 import { afterEach, expect, it } from 'vitest';
 import { limits } from './testing/limits.ts';
-import { Store } from './testing/store.ts';
+import { FrontEndFixture } from './testing/store.ts';
 
 /** Tests when products are served from the cache, and that they are never stale. */
 
-let store: Store;
+let store: FrontEndFixture;
 
 afterEach(() => store?.stop());
 
@@ -15,7 +15,7 @@ const held = async (): Promise<unknown> => (await store.frontEnd.ask('GET', '/ca
 it('caches a product until it changes, and the next read returns the new value', {
   timeout: limits.testMs,
 }, async () => {
-  store = await Store.start({ CACHE_SIZE: '2' });
+  store = await FrontEndFixture.start({ CACHE_SIZE: '2' });
   await store.cached();
   const asksOfFiveRounds = async (): Promise<readonly string[]> => {
     const before = store.catalog.asked.length;
@@ -49,7 +49,7 @@ it('caches a product until it changes, and the next read returns the new value',
 });
 
 it('queries the catalog on every read when the cache is off', { timeout: limits.testMs }, async () => {
-  store = await Store.start({ CACHE: 'off' });
+  store = await FrontEndFixture.start({ CACHE: 'off' });
   await read('Tux');
   await read('Tux');
   expect(store.catalog.asked).toEqual(['Tux', 'Tux']);
@@ -60,7 +60,7 @@ it('queries the catalog on every read when the cache is off', { timeout: limits.
 it('waits through a catalog restart and returns 503 when the catalog stays down', {
   timeout: limits.testMs,
 }, async () => {
-  store = await Store.start();
+  store = await FrontEndFixture.start();
   await store.cached();
   await store.catalog.stop();
   const waiting = store.frontEnd.ask('GET', '/products/Lego');

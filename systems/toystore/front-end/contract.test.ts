@@ -1,16 +1,16 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { limits } from './testing/limits.ts';
-import { Store } from './testing/store.ts';
+import { FrontEndFixture } from './testing/store.ts';
 
 /** Tests the front end's responses, route by route. */
 
-let store: Store;
-const ask: Store['frontEnd']['ask'] = (...asked) => store.frontEnd.ask(...asked);
+let store: FrontEndFixture;
+const ask: FrontEndFixture['frontEnd']['ask'] = (...asked) => store.frontEnd.ask(...asked);
 const tux = { data: { name: 'Tux', price: 15.99, quantity: 100 } };
 const strange = 'a/b c%2F+?ü';
 
 beforeAll(async () => {
-  store = await Store.start({ CLUSTER_KEY: 'secret' });
+  store = await FrontEndFixture.start({ CLUSTER_KEY: 'secret' });
 }, limits.testMs);
 
 afterAll(() => store?.stop());

@@ -1,13 +1,13 @@
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { limits } from './testing/limits.ts';
-import { Store } from './testing/store.ts';
+import { FrontEndFixture } from './testing/store.ts';
 
 /** Tests orders during leader failover, which clients must notice only as latency. */
 
-let store: Store;
+let store: FrontEndFixture;
 
 beforeAll(async () => {
-  store = await Store.start();
+  store = await FrontEndFixture.start();
 }, limits.testMs);
 
 afterAll(() => store?.stop());

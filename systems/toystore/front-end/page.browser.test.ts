@@ -2,20 +2,20 @@ import { openBrowser } from 'holdfast/service/testing/browser';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { limits } from './testing/limits.ts';
-import { Store } from './testing/store.ts';
+import { FrontEndFixture } from './testing/store.ts';
 
 /** Tests the page in a real browser. */
 
 vi.setConfig({ testTimeout: limits.testMs });
 
-let store: Store;
+let store: FrontEndFixture;
 let browser: Browser;
 let context: BrowserContext;
 let page: Page;
 let complaints: string[];
 
 beforeAll(async () => {
-  store = await Store.start();
+  store = await FrontEndFixture.start();
   store.catalog.products.set('<img src=x onerror="alert(1)">', { price: 1, quantity: 0 });
   browser = await openBrowser();
 }, limits.testMs);

@@ -2,14 +2,14 @@ import { get, type IncomingMessage } from 'node:http';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { limits as bounds } from './limits.ts';
 import { limits } from './testing/limits.ts';
-import { Store } from './testing/store.ts';
+import { FrontEndFixture } from './testing/store.ts';
 
 /** The page's files, and the stream that keeps it up to date. */
 
-let store: Store;
+let store: FrontEndFixture;
 
 beforeAll(async () => {
-  store = await Store.start();
+  store = await FrontEndFixture.start();
 }, limits.testMs);
 
 afterAll(() => store?.stop());

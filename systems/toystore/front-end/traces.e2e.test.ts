@@ -1,19 +1,19 @@
 import { OtlpSink } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
 import { limits } from './testing/limits.ts';
-import { Store } from './testing/store.ts';
+import { FrontEndFixture } from './testing/store.ts';
 
 let sink: OtlpSink;
-let store: Store | undefined;
+let store: FrontEndFixture | undefined;
 
 afterEach(async () => {
   await store?.stop();
   sink.stop();
 });
 
-async function start(): Promise<Store> {
+async function start(): Promise<FrontEndFixture> {
   sink = await OtlpSink.start();
-  store = await Store.start({
+  store = await FrontEndFixture.start({
     OTEL_EXPORTER_OTLP_ENDPOINT: sink.url,
     OTEL_TRACES_SAMPLER: 'always_on',
     OTEL_METRIC_EXPORT_INTERVAL: '200',

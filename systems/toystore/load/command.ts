@@ -2,11 +2,11 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { loadCharts } from 'holdfast/telemetry';
 import type { LoadContext } from 'holdfast/topology';
-import { load } from './load.ts';
+import { runLoad } from './load.ts';
 import { latencyByOrderProbability, latencyOverTime } from './plots.ts';
-import { hasPassed, metricsOf, type Results } from './results.ts';
+import { hasPassed, type LoadResults, metricsOf } from './results.ts';
 import { readSettings } from './settings.ts';
-import { resultsTable, verdict } from './summary.ts';
+import { conclusionLines, resultsTable } from './summary.ts';
 
 /** `holdfast load toystore`: resolves to 0 if all guarantees held, and otherwise to 1. */
 export async function loadToystore(context: LoadContext): Promise<number> {
@@ -14,11 +14,11 @@ export async function loadToystore(context: LoadContext): Promise<number> {
   const folder = path.resolve(settings.folder ?? path.join(context.dataFolder, 'load/toystore'));
   // Fails early, before a run whose results could not be saved.
   mkdirSync(folder, { recursive: true });
-  const results = await load(context, settings);
+  const results = await runLoad(context, settings);
   for (const line of resultsTable(results.parts)) context.print(line);
   context.print('');
   const say = hasPassed(results) ? context.print : context.complain;
-  for (const line of verdict(results)) say(line);
+  for (const line of conclusionLines(results)) say(line);
   if (settings.killEveryS !== undefined && results.kills.length === 0) {
     context.complain('It ended before a replica was killed: let it run longer, with --seconds.');
   }
@@ -28,7 +28,7 @@ export async function loadToystore(context: LoadContext): Promise<number> {
   return hasPassed(results) ? 0 : 1;
 }
 
-async function writeFiles(folder: string, results: Results): Promise<void> {
+async function writeFiles(folder: string, results: LoadResults): Promise<void> {
   const { drawLineChart, drawTimeline } = await loadCharts();
   const files = {
     'latency-by-p.svg': drawLineChart(latencyByOrderProbability(results)),

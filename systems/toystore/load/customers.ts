@@ -1,8 +1,8 @@
 import { must, Prng } from 'holdfast/std';
-import type { ClientHistory, Exchange } from './history.ts';
+import type { ClientHistory, RecordedRequest } from './history.ts';
 import type { Pacer } from './pacer.ts';
-import { Samples } from './samples.ts';
-import type { Order, Reply, StoreClient } from './store-client.ts';
+import { LatencySamples } from './samples.ts';
+import type { Order, StoreClient, StoreResponse } from './store-client.ts';
 
 export interface CustomerLoadOptions {
   readonly store: StoreClient;
@@ -20,16 +20,21 @@ export interface CustomerLoadOptions {
 }
 
 export interface CustomerLatencies {
-  readonly lookups: Samples;
-  readonly orders: Samples;
-  readonly queries: Samples;
+  readonly lookups: LatencySamples;
+  readonly orders: LatencySamples;
+  readonly queries: LatencySamples;
   /** The number of lookups that found the toy sold out. */
   soldOut: number;
 }
 
 /** Runs all clients concurrently. Each visits the store, and finally reads back its orders. */
-export async function sendCustomers(options: CustomerLoadOptions): Promise<CustomerLatencies> {
-  const measured = { lookups: new Samples(), orders: new Samples(), queries: new Samples(), soldOut: 0 };
+export async function runCustomers(options: CustomerLoadOptions): Promise<CustomerLatencies> {
+  const measured = {
+    lookups: new LatencySamples(),
+    orders: new LatencySamples(),
+    queries: new LatencySamples(),
+    soldOut: 0,
+  };
   await Promise.all(Array.from({ length: options.clients }, (_, at) => runCustomer(at, options, measured)));
   return measured;
 }
@@ -45,13 +50,17 @@ async function runCustomer(
   const orders: Order[] = [];
 
   /** Sends a request and samples its latency, which counts from `dueMs` if it was scheduled. */
-  async function timed<Data>(samples: Samples, send: () => Promise<Reply<Data>>, dueMs?: number) {
+  async function timed<Data>(
+    samples: LatencySamples,
+    send: () => Promise<StoreResponse<Data>>,
+    dueMs?: number,
+  ) {
     const callMs = performance.now();
     const reply = await send();
     const returnMs = performance.now();
     const startMs = dueMs ?? callMs;
     samples.add(startMs, returnMs - startMs);
-    return { client, callMs, returnMs, reply } satisfies Exchange<Data>;
+    return { client, callMs, returnMs, reply } satisfies RecordedRequest<Data>;
   }
 
   for (let dueMs = await pace.next(); dueMs !== undefined; dueMs = await pace.next()) {

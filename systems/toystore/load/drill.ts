@@ -1,7 +1,7 @@
 import { HoldfastError } from 'holdfast';
 import { checkLog, type FinalLog } from 'holdfast/checkers';
 import type { Check, Clients, DrillContext } from 'holdfast/topology';
-import { sendCustomers } from './customers.ts';
+import { runCustomers } from './customers.ts';
 import { ClientHistory } from './history.ts';
 import { limits } from './limits.ts';
 import { Pacer } from './pacer.ts';
@@ -20,7 +20,7 @@ export async function startClients(context: DrillContext): Promise<Clients> {
     throw new HoldfastError('unavailable', `The toy store did not list its toys: ${problem}`);
   const leaving = new AbortController();
   const clientHistory = new ClientHistory(context.record);
-  const customers = sendCustomers({
+  const customers = runCustomers({
     store,
     toys: toys.map(({ name }) => name),
     clients,

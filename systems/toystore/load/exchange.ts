@@ -4,7 +4,7 @@ import type { Dispatcher } from 'undici';
  * Sends one request and reads the whole response. It costs a third less than `request` with its streams,
  * which matters because the load generator shares a machine with the system.
  */
-export function exchange(
+export function sendAndReadResponse(
   dispatcher: Dispatcher,
   request: Dispatcher.DispatchOptions,
 ): Promise<{ status: number; text: string }> {

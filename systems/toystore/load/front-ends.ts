@@ -1,11 +1,11 @@
 import type { LoadContext } from 'holdfast/topology';
-import type { Cache } from './results.ts';
-import type { Settings } from './settings.ts';
-import { startUncached } from './uncached-front-end.ts';
+import type { CacheMode } from './results.ts';
+import type { LoadSettings } from './settings.ts';
+import { startUncachedFrontEnd } from './uncached-front-end.ts';
 
 /** A front end that the clients send requests to. */
 export interface FrontEnd {
-  readonly cache: Cache;
+  readonly cache: CacheMode;
   readonly address: string;
   /** Only a front end that the load has started can be stopped. */
   stop?(): Promise<void>;
@@ -17,12 +17,12 @@ export interface FrontEnd {
  */
 export async function openFrontEnds(
   context: LoadContext,
-  settings: Settings,
+  settings: LoadSettings,
 ): Promise<readonly FrontEnd[]> {
   if (settings.frontEnd !== undefined) return [{ cache: 'as it is', address: settings.frontEnd }];
   const address = context.addressOf('toystore');
   if (!context.running) return [{ cache: 'as it is', address }];
   return Promise.all(
-    settings.caches.map((cache) => (cache === 'on' ? { cache, address } : startUncached(context))),
+    settings.caches.map((cache) => (cache === 'on' ? { cache, address } : startUncachedFrontEnd(context))),
   );
 }

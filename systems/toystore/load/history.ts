@@ -1,19 +1,19 @@
 import type { Append, NumberRead } from 'holdfast/checkers';
 import type { DrillContext } from 'holdfast/topology';
 import { limits } from './limits.ts';
-import type { Order, Reply } from './store-client.ts';
+import type { Order, StoreResponse } from './store-client.ts';
 
 /** Formats an order as the log checker sees it, such as `1 Tux`. */
-export function contentOf({ name, quantity }: Omit<Order, 'number'>): string {
+export function orderTextOf({ name, quantity }: Omit<Order, 'number'>): string {
   return `${quantity} ${name}`;
 }
 
 /** A client's request and its response. */
-export interface Exchange<Data = unknown> {
+export interface RecordedRequest<Data = unknown> {
   readonly client: string;
   readonly callMs: number;
   readonly returnMs: number;
-  readonly reply: Reply<Data>;
+  readonly reply: StoreResponse<Data>;
 }
 
 /** Records the clients' requests and responses for the log checker, and their errors. */
@@ -30,14 +30,14 @@ export class ClientHistory {
     this.#record = record;
   }
 
-  lookedUp(toy: string, exchange: Exchange): void {
+  lookedUp(toy: string, exchange: RecordedRequest): void {
     if (exchange.reply.data === undefined) this.#failed(exchange, `look ${toy} up`);
     else this.#served(exchange);
   }
 
-  ordered(purchase: Omit<Order, 'number'>, exchange: Exchange<{ order_number: number }>): void {
+  ordered(purchase: Omit<Order, 'number'>, exchange: RecordedRequest<{ order_number: number }>): void {
     const { client, callMs, returnMs } = rounded(exchange);
-    const request = { client, callMs, input: contentOf(purchase) };
+    const request = { client, callMs, input: orderTextOf(purchase) };
     const { status, data, problem } = exchange.reply;
     // The contract guarantees that these requests had no effect.
     const isRefused = status === 400 || status === 404 || status === 503;
@@ -49,26 +49,26 @@ export class ClientHistory {
     else this.#failed(exchange, `order ${purchase.name}`);
   }
 
-  queried(order: Order, exchange: Exchange<Order>): void {
+  queried(order: Order, exchange: RecordedRequest<Order>): void {
     const { client, callMs, returnMs } = rounded(exchange);
     const { status, data } = exchange.reply;
-    const found = data === undefined ? null : contentOf(data);
+    const found = data === undefined ? null : orderTextOf(data);
     if (data === undefined && status !== 404) {
       this.#failed(exchange, `read order ${order.number}`);
       return;
     }
     this.#served(exchange);
     this.reads.push({ client, callMs, input: order.number, answer: { returnMs, output: found } });
-    if (found === contentOf(order) && data?.number === order.number) return;
-    const made = `Order ${order.number} of ${client} was ${contentOf(order)}`;
+    if (found === orderTextOf(order) && data?.number === order.number) return;
+    const made = `Order ${order.number} of ${client} was ${orderTextOf(order)}`;
     this.mismatches.add(`${made} and reads ${found ?? 'not found'}.`);
   }
 
-  #served({ client, callMs }: Exchange): void {
+  #served({ client, callMs }: RecordedRequest): void {
     this.#record({ client, startMs: callMs });
   }
 
-  #failed({ client, callMs, reply }: Exchange, what: string): void {
+  #failed({ client, callMs, reply }: RecordedRequest, what: string): void {
     const error = `could not ${what}: ${reply.problem}`;
     this.errors.add(`${client} ${error}`);
     this.#record({ client, startMs: callMs, error });
@@ -87,6 +87,6 @@ export class Violations {
 }
 
 /** Rounds outwards to hundredths, so that overlapping operations still overlap. */
-function rounded({ client, callMs, returnMs }: Exchange): Omit<Exchange, 'reply'> {
+function rounded({ client, callMs, returnMs }: RecordedRequest): Omit<RecordedRequest, 'reply'> {
   return { client, callMs: Math.floor(callMs * 100) / 100, returnMs: Math.ceil(returnMs * 100) / 100 };
 }

@@ -4,7 +4,7 @@ import type { LoadContext, RunningInstance } from 'holdfast/topology';
 import { limits } from './limits.ts';
 import { isConnectedReplica, leaderOf } from './replicas.ts';
 
-export interface Kill {
+export interface ReplicaKill {
   readonly atMs: number;
   readonly instance: string;
   readonly wasLeader: boolean;
@@ -22,9 +22,9 @@ export async function killPeriodically(
   replicas: readonly RunningInstance[],
   everyS: number,
   stopped: AbortSignal,
-): Promise<Kill[]> {
+): Promise<ReplicaKill[]> {
   const prng = new Prng(Date.now());
-  const kills: Kill[] = [];
+  const kills: ReplicaKill[] = [];
   try {
     while (await passed(everyS * 1_000, stopped)) {
       while (!(await areAllUp(replicas))) if (!(await passed(limits.pollMs, stopped))) return kills;

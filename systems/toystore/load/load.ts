@@ -2,22 +2,22 @@ import { HoldfastError } from 'holdfast';
 import { checkLog } from 'holdfast/checkers';
 import { describeError } from 'holdfast/std';
 import type { LoadContext } from 'holdfast/topology';
-import { sendCustomers } from './customers.ts';
+import { runCustomers } from './customers.ts';
 import { type FrontEnd, openFrontEnds } from './front-ends.ts';
 import { ClientHistory } from './history.ts';
 import { killPeriodically } from './killer.ts';
 import { limits } from './limits.ts';
 import { Pacer } from './pacer.ts';
 import { countOrders, finalLogs } from './replicas.ts';
-import type { LoadPart, Results } from './results.ts';
-import type { Settings } from './settings.ts';
+import type { LoadPart, LoadResults } from './results.ts';
+import type { LoadSettings } from './settings.ts';
 import { StoreClient } from './store-client.ts';
 
 /**
  * Runs the load part by part, and checks the clients' observations against each other and against the
  * replicas' final logs. Throws `unavailable` if it cannot start.
  */
-export async function load(context: LoadContext, settings: Settings): Promise<Results> {
+export async function runLoad(context: LoadContext, settings: LoadSettings): Promise<LoadResults> {
   const { killEveryS, isShared } = settings;
   const replicas = settings.frontEnd === undefined ? context.instancesOf('toystore-order') : [];
   if (killEveryS !== undefined && replicas.length < limits.replicasToKill) {
@@ -65,7 +65,7 @@ interface PartPlan {
   readonly count: number;
 }
 
-async function runPart(context: LoadContext, settings: Settings, plan: PartPlan): Promise<LoadPart> {
+async function runPart(context: LoadContext, settings: LoadSettings, plan: PartPlan): Promise<LoadPart> {
   const { chance, frontEnd, clientHistory, index, count } = plan;
   const { clients, requests, seconds, rate } = settings;
   const { interrupted } = context;
@@ -86,7 +86,7 @@ async function runPart(context: LoadContext, settings: Settings, plan: PartPlan)
       context.progress((index + share) / count, `p ${chance}, cache ${frontEnd.cache}: ${perS} lookups/s`);
     }, limits.progressPeriodMs);
     const customers = { clients, chance, quantity: 1, seed: index * clients };
-    const measured = await sendCustomers({ ...customers, store, toys, pace, clientHistory, interrupted });
+    const measured = await runCustomers({ ...customers, store, toys, pace, clientHistory, interrupted });
 
     if (seconds !== undefined && pace.begun === visitsMax) {
       const lookups = visitsMax.toLocaleString('en');

@@ -1,25 +1,25 @@
 import type { LogViolation } from 'holdfast/checkers';
 import type { CustomerLatencies } from './customers.ts';
 import type { Violations } from './history.ts';
-import type { Kill } from './killer.ts';
+import type { ReplicaKill } from './killer.ts';
 import type { LatencySummary } from './samples.ts';
 
 /** One part of a load run, with a fixed order probability and front end. */
 export interface LoadPart extends CustomerLatencies {
   readonly chance: number;
-  readonly cache: Cache;
+  readonly cache: CacheMode;
   readonly startMs: number;
   readonly endMs: number;
 }
 
 /** Whether the front end's cache was on. `as it is` means an external front end, whose setting is unknown. */
-export type Cache = 'on' | 'off' | 'as it is';
+export type CacheMode = 'on' | 'off' | 'as it is';
 
 /** The results of a load run. Times are on this process's clock. */
-export interface Results {
+export interface LoadResults {
   readonly startMs: number;
   readonly parts: readonly LoadPart[];
-  readonly kills: readonly Kill[];
+  readonly kills: readonly ReplicaKill[];
   readonly errors: Violations;
   readonly mismatches: Violations;
   /** The violation found in the order log, from the clients' history and the replicas' contents. */
@@ -28,12 +28,12 @@ export interface Results {
   readonly replicas: number;
 }
 
-export function hasPassed({ errors, mismatches, violation }: Results): boolean {
+export function hasPassed({ errors, mismatches, violation }: LoadResults): boolean {
   return errors.count === 0 && mismatches.count === 0 && violation === undefined;
 }
 
 /** Returns the results for export: times in seconds from the start, latencies in milliseconds. */
-export function metricsOf(results: Results, at: Date): unknown {
+export function metricsOf(results: LoadResults, at: Date): unknown {
   const { startMs, parts, kills, errors, mismatches, violation, replicas } = results;
   const sinceStartS = (ms: number): number => Math.round(ms - startMs) / 1_000;
   return {

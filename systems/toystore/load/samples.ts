@@ -1,5 +1,5 @@
 /** The latencies of one kind of request, each with its start time. */
-export class Samples {
+export class LatencySamples {
   #startsMs = new Float64Array(1_024);
   #latenciesMs = new Float64Array(1_024);
   count = 0;

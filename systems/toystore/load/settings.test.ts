@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { options, readSettings } from './settings.ts';
+import { loadOptions, readSettings } from './settings.ts';
 
 it('defaults to five clients and five order probabilities, with and without the cache', () => {
   expect(readSettings({})).toMatchObject({
@@ -36,7 +36,7 @@ it('accepts every option that the help lists', () => {
     isShared: true,
     folder: 'x',
   });
-  const known = options.map(([flags]) => flags.slice(2).split(' ', 1)[0]);
+  const known = loadOptions.map(([flags]) => flags.slice(2).split(' ', 1)[0]);
   expect(known.toSorted()).toEqual([...Object.keys(given), 'prob', 'requests', 'host', 'port'].toSorted());
 });
 

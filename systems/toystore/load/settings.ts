@@ -3,7 +3,7 @@ import type { LoadContext } from 'holdfast/topology';
 import { limits } from './limits.ts';
 
 /** The options of `holdfast load toystore`. */
-export interface Settings {
+export interface LoadSettings {
   /** The probabilities of an order after a lookup. Each is measured as a separate part. */
   readonly chances: readonly number[];
   readonly clients: number;
@@ -20,7 +20,7 @@ export interface Settings {
   readonly folder: string | undefined;
 }
 
-export const options = [
+export const loadOptions = [
   ['--prob <p>', 'chance of an order after each lookup, 0 to 1; several with commas (0,0.2,0.4,0.6,0.8)'],
   ['--requests <count>', `lookups of each client, for each p (${limits.requests})`],
   ['--seconds <seconds>', 'how long for each p, instead of --requests'],
@@ -37,14 +37,14 @@ export const options = [
 type Given = LoadContext['options'];
 
 /** Throws `invalid_argument` with a message that names the invalid option. */
-export function readSettings(given: Given): Settings {
+export function readSettings(given: Given): LoadSettings {
   const frontEnd = frontEndIn(given);
   if (given.requests !== undefined && given.seconds !== undefined) {
     throw wrong('--requests and --seconds both say when to end: leave one out.');
   }
   const seconds = numberIn(given, 'seconds', 1, limits.secondsMax);
   const requests = wholeIn(given, 'requests', 1, limits.requestsMax);
-  const settings: Settings = {
+  const settings: LoadSettings = {
     chances: chancesIn(given),
     clients: wholeIn(given, 'clients', 1, limits.clientsMax) ?? limits.clients,
     requests: seconds === undefined ? (requests ?? limits.requests) : undefined,
@@ -75,7 +75,7 @@ function chancesIn({ prob }: Given): readonly number[] {
   throw wrong(`--prob must be a number from 0 to 1, or several with commas, not "${prob}".`);
 }
 
-function cachesIn({ cache }: Given): Settings['caches'] {
+function cachesIn({ cache }: Given): LoadSettings['caches'] {
   const caches = String(cache ?? 'on,off').split(',');
   const isRight = caches.every((each) => each === 'on' || each === 'off');
   if (isRight && new Set(caches).size === caches.length) return caches as ('on' | 'off')[];

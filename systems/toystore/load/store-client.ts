@@ -1,7 +1,7 @@
 import { jsonOrUndefined } from 'holdfast/std';
 import { type Dispatcher, Pool } from 'undici';
 import { z } from 'zod';
-import { exchange } from './exchange.ts';
+import { sendAndReadResponse } from './exchange.ts';
 import { limits } from './limits.ts';
 
 const Count = z.int().nonnegative();
@@ -13,7 +13,7 @@ export const Order = z.object({ number: Count, name: z.string(), quantity: Count
 export type Order = z.infer<typeof Order>;
 
 /** A response. Without a status it is unknown whether the request was executed. */
-export interface Reply<Data> {
+export interface StoreResponse<Data> {
   readonly status: number | undefined;
   /** Undefined unless the status is 200 and the body is what the contract says. */
   readonly data: Data | undefined;
@@ -34,22 +34,22 @@ export class StoreClient {
     });
   }
 
-  toys(): Promise<Reply<z.infer<typeof Toys>>> {
+  toys(): Promise<StoreResponse<z.infer<typeof Toys>>> {
     return this.#call({ method: 'GET', path: '/products' }, Toys);
   }
 
-  lookUp(name: string): Promise<Reply<z.infer<typeof Toy>>> {
+  lookUp(name: string): Promise<StoreResponse<z.infer<typeof Toy>>> {
     const path = `/products/${encodeURIComponent(name)}`;
     return this.#call({ method: 'GET', path }, Toy, (toy) => toy.name === name);
   }
 
-  order(name: string, quantity: number): Promise<Reply<z.infer<typeof Receipt>>> {
+  order(name: string, quantity: number): Promise<StoreResponse<z.infer<typeof Receipt>>> {
     const headers = { 'content-type': 'application/json' };
     const body = JSON.stringify({ name, quantity });
     return this.#call({ method: 'POST', path: '/orders', headers, body }, Receipt);
   }
 
-  query(number: number): Promise<Reply<Order>> {
+  query(number: number): Promise<StoreResponse<Order>> {
     return this.#call({ method: 'GET', path: `/orders/${number}` }, Order);
   }
 
@@ -61,9 +61,9 @@ export class StoreClient {
     request: Dispatcher.DispatchOptions,
     schema: z.ZodType<Data>,
     isExpected = (_data: Data) => true,
-  ): Promise<Reply<Data>> {
+  ): Promise<StoreResponse<Data>> {
     try {
-      const { status, text } = await exchange(this.#pool, request);
+      const { status, text } = await sendAndReadResponse(this.#pool, request);
       const { data } = schema.safeParse((jsonOrUndefined(text) as { data?: unknown } | undefined)?.data);
       if (status === 200 && data !== undefined && isExpected(data)) return { status, data, problem: '' };
       return { status, data: undefined, problem: `${status} ${text.slice(0, 200)}` };

@@ -1,5 +1,5 @@
 import type { Violations } from './history.ts';
-import { hasPassed, type LoadPart, type Results } from './results.ts';
+import { hasPassed, type LoadPart, type LoadResults } from './results.ts';
 import type { LatencySummary } from './samples.ts';
 
 const columns = ['count', 'avg ms', 'p50 ms', 'p99 ms'] as const;
@@ -36,7 +36,7 @@ function latencyText(ms: number | null): string {
 }
 
 /** Returns the conclusions, one sentence per line. */
-export function verdict(results: Results): readonly string[] {
+export function conclusionLines(results: LoadResults): readonly string[] {
   const { parts, kills, errors, mismatches, violation, replicas } = results;
   const numbered = parts.reduce((sum, { queries }) => sum + queries.count, 0);
   const lines: string[] = [];

@@ -10,7 +10,7 @@ import { limits } from './limits.ts';
  * Starts a second front end without a cache, for comparison. It is not registered, so no other client finds
  * it, and it exits with this process, however that ends.
  */
-export async function startUncached(context: LoadContext): Promise<FrontEnd> {
+export async function startUncachedFrontEnd(context: LoadContext): Promise<FrontEnd> {
   const catalog = new URL(context.addressOf('toystore-catalog'));
   const orders = context.addressesOf('toystore-order').map((address) => new URL(address));
   const replicas = orders.flatMap(({ hostname, port }, index) => [

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Orders } from './core/orders.ts';
 import { limits } from './limits.ts';
-import { csvOf, jsonOf } from './listing.ts';
+import { ordersToCsv, ordersToJson } from './listing.ts';
 
 const names = ['Tux', 'Lego, large', 'The "Game"', 'two\nlines', 'two\rlines', "O'Hara; 1", 'Ärger 🐧'];
 
@@ -14,7 +14,7 @@ function listOf(count: number) {
 const textOf = (parts: Iterable<string>): string => [...parts].join('');
 
 it('writes one CSV line per order, quoting fields as RFC 4180 requires', () => {
-  expect(textOf(csvOf(listOf(7).list()))).toBe(
+  expect(textOf(ordersToCsv(listOf(7).list()))).toBe(
     [
       'number,name,quantity',
       '0,Tux,1',
@@ -43,14 +43,14 @@ it.each([
 ])('escapes a name that a spreadsheet would evaluate: %j', (name, field) => {
   const orders = new Orders();
   orders.add(name, 1);
-  expect(textOf(csvOf(orders.list()))).toBe(`number,name,quantity\n0,${field},1\n`);
+  expect(textOf(ordersToCsv(orders.list()))).toBe(`number,name,quantity\n0,${field},1\n`);
 });
 
 it('streams a complete listing in chunks and excludes orders added meanwhile', () => {
   const count = 2 * limits.partOrders + 1;
   const orders = listOf(count);
-  const csv = csvOf(orders.list());
-  const json = jsonOf(orders.list(), 1);
+  const csv = ordersToCsv(orders.list());
+  const json = ordersToJson(orders.list(), 1);
   const begun = [csv.next().value, json.next().value].map(String);
   orders.add('a new toy', 1);
   const lines = (begun[0] + textOf(csv)).replaceAll(/two[\n\r]lines/g, 'two lines').split('\n');
@@ -63,6 +63,6 @@ it('streams a complete listing in chunks and excludes orders added meanwhile', (
 });
 
 it('writes a valid CSV and JSON listing when there are no orders', () => {
-  expect(textOf(csvOf(listOf(0).list()))).toBe('number,name,quantity\n');
-  expect(textOf(jsonOf(listOf(3).list(), 9))).toBe('{"orders":[]}');
+  expect(textOf(ordersToCsv(listOf(0).list()))).toBe('number,name,quantity\n');
+  expect(textOf(ordersToJson(listOf(3).list(), 9))).toBe('{"orders":[]}');
 });

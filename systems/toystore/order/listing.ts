@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
 /** Streams order lists as text, in parts, since there may be millions. Later orders are not included. */
 
 /** Yields `number,name,quantity` and one line per order (RFC 4180, with LF), identically on every replica. */
-export function* csvOf(orders: OrderList): Generator<string> {
+export function* ordersToCsv(orders: OrderList): Generator<string> {
   const names = orders.names.map(csvField);
   yield 'number,name,quantity\n';
   const line = (number: number) =>
@@ -14,7 +14,7 @@ export function* csvOf(orders: OrderList): Generator<string> {
 }
 
 /** Yields `{"orders":[...]}` with the orders from number `first` on. */
-export function* jsonOf(orders: OrderList, first: number): Generator<string> {
+export function* ordersToJson(orders: OrderList, first: number): Generator<string> {
   const names = orders.names.map((name) => JSON.stringify(name));
   yield '{"orders":[';
   yield* inParts(orders, first, (number) => {

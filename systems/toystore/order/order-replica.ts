@@ -1,8 +1,8 @@
 import type { Clock, Timer } from 'holdfast/host';
 import type { LogStatus, Proposed, ReplicatedLog } from 'holdfast/replicated-log';
 import { drive, unreachable } from 'holdfast/std';
-import type { Book } from './core/book.ts';
-import { decodeStanding, encodeCommand } from './core/commands.ts';
+import type { OrderBook } from './core/book.ts';
+import { decodeRequestState, encodeCommand } from './core/commands.ts';
 import type {
   CatalogRequest,
   CatalogResult,
@@ -10,7 +10,7 @@ import type {
   CoordinatorEvent,
   CoordinatorInput,
   OrderResult,
-  Proposal,
+  ProposalOutcome,
 } from './core/events.ts';
 import type { Order } from './core/orders.ts';
 import { PurchaseCoordinator } from './core/purchase-coordinator.ts';
@@ -36,7 +36,7 @@ export interface OrderReplicaOptions {
   readonly catalog: Catalog;
   readonly log: OrderLog;
   /** The log's own state machine. */
-  readonly book: Book;
+  readonly book: OrderBook;
 }
 
 export interface PurchaseRequest {
@@ -214,7 +214,8 @@ export class OrderReplica {
   }
 }
 
-function outcomeOf(proposed: Proposed): Proposal {
-  if (proposed.kind === 'applied') return { kind: 'applied', standing: decodeStanding(proposed.result) };
+function outcomeOf(proposed: Proposed): ProposalOutcome {
+  if (proposed.kind === 'applied')
+    return { kind: 'applied', standing: decodeRequestState(proposed.result) };
   return proposed.kind === 'refused' ? proposed : { kind: 'lost' };
 }

@@ -6,14 +6,14 @@ import type { Clock } from 'holdfast/host';
 import type { ServiceContext } from 'holdfast/service';
 import type { ZodType } from 'zod';
 import { OrderNumber, Purchase } from '../front-end/contract.ts';
-import type { Book } from './core/book.ts';
+import type { OrderBook } from './core/book.ts';
 import { limits } from './limits.ts';
-import { csvOf, jsonOf } from './listing.ts';
+import { ordersToCsv, ordersToJson } from './listing.ts';
 import type { OrderLog, OrderReplica } from './order-replica.ts';
 import { sendResult } from './responses.ts';
 
 export interface RoutesOptions {
-  readonly book: Book;
+  readonly book: OrderBook;
   readonly log: OrderLog;
   readonly replica: OrderReplica;
 }
@@ -26,7 +26,7 @@ interface Numbered {
 const ends = ['', '/'];
 
 /** Registers the public routes. They return this replica's view, which may lag behind the leader's. */
-export function addOpenRoutes(app: FastifyInstance, { book, log }: RoutesOptions): void {
+export function addPublicRoutes(app: FastifyInstance, { book, log }: RoutesOptions): void {
   for (const end of ends) {
     app.get(`/ping${end}`, () => ({ message: 'Order service is responsive' }));
     app.get(`/leader${end}`, () => {
@@ -38,9 +38,9 @@ export function addOpenRoutes(app: FastifyInstance, { book, log }: RoutesOptions
       const after = /^-?\d{1,15}$/.test(params.number) ? Number(params.number) : undefined;
       if (after === undefined)
         throw new HoldfastError('invalid_argument', 'the order number must be a number');
-      return send(reply, 'application/json', jsonOf(book.orders, Math.max(0, after + 1)));
+      return send(reply, 'application/json', ordersToJson(book.orders, Math.max(0, after + 1)));
     });
-    app.get(`/orders.csv${end}`, (_request, reply) => send(reply, 'text/csv', csvOf(book.orders)));
+    app.get(`/orders.csv${end}`, (_request, reply) => send(reply, 'text/csv', ordersToCsv(book.orders)));
   }
 }
 

@@ -1,6 +1,6 @@
 import { expect, inject, it } from 'vitest';
-import { Schedule } from './testing/schedule.ts';
-import { problemsOf } from './testing/verdict.ts';
+import { OrderSimulation } from './testing/schedule.ts';
+import { violationsOf } from './testing/verdict.ts';
 
 const schedules = inject('isFull') ? 2_000 : 200;
 
@@ -8,8 +8,8 @@ it(`no order is lost, duplicated or altered in ${schedules} random schedules`, {
   timeout: 3_600_000,
 }, () => {
   for (let seed = 10_001; seed <= 10_000 + schedules; seed++) {
-    const schedule = new Schedule(seed);
+    const schedule = new OrderSimulation(seed);
     schedule.run();
-    expect(problemsOf(schedule), `seed ${seed}`).toEqual([]);
+    expect(violationsOf(schedule), `seed ${seed}`).toEqual([]);
   }
 });

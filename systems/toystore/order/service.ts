@@ -4,11 +4,11 @@ import type { ServiceDefinition } from 'holdfast/service';
 import { catalogService } from '../addresses.ts';
 import { errorBody } from '../errors.ts';
 import { catalogClient } from './catalog-calls.ts';
-import { Book } from './core/book.ts';
+import { OrderBook } from './core/book.ts';
 import type { OrderEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import { OrderReplica } from './order-replica.ts';
-import { addOpenRoutes, addOrderRoutes } from './routes.ts';
+import { addOrderRoutes, addPublicRoutes } from './routes.ts';
 
 /**
  * One of the replicas that keep the orders. `exit` must end the process at once, because nothing more may be
@@ -23,7 +23,7 @@ export function orderService(environment: OrderEnvironment, exit: () => void): S
     upstreams: { [catalogService]: { eject: false, inFlightMax: limits.catalogInFlightMax } },
     addresses: () => ({ [catalogService]: catalog === undefined ? undefined : `http://${catalog}` }),
     async http(app, context) {
-      const book = new Book();
+      const book = new OrderBook();
       let replica: OrderReplica | undefined;
       const log = await openLog(app, context, {
         id,
@@ -34,7 +34,7 @@ export function orderService(environment: OrderEnvironment, exit: () => void): S
         onFatal: exit,
       });
       replica = new OrderReplica({ clock: context.host.clock, catalog: catalogClient(context), log, book });
-      addOpenRoutes(app, { book, log, replica });
+      addPublicRoutes(app, { book, log, replica });
       addOrderRoutes(app, { book, log, replica }, context);
       // Close hooks run in reverse order, so the log closes after the replica.
       app.addHook('onClose', async () => replica?.close());

@@ -6,7 +6,7 @@ import type { Toystore } from './toystore.ts';
  * Returns the violations found after all customers have left. Exactly the acknowledged orders must exist, all
  * replicas must agree, and the stock taken must equal the orders.
  */
-export async function audit(store: Toystore, { bought, puzzled }: Customers): Promise<string[]> {
+export async function auditOrders(store: Toystore, { bought, puzzled }: Customers): Promise<string[]> {
   const [csv = ''] = await store.exports();
   const given = [...bought].sort((one, other) => one.number - other.number);
   const expected = given.map(({ number, name, quantity }) => `${number},${name},${quantity}\n`).join('');

@@ -6,7 +6,7 @@ import type { Toystore } from './toystore.ts';
 /** The share of faults that hit the leader, whose loss stalls all clients. */
 const leaderShare = 0.7;
 
-export interface TroubleOptions {
+export interface FaultInjectionOptions {
   readonly prng: Prng;
   readonly forMs: number;
   readonly everyMs: number;
@@ -15,7 +15,10 @@ export interface TroubleOptions {
 }
 
 /** Periodically injects a fault into one replica at a time. Resolves to how often it hit the leader. */
-export async function injectFaultsPeriodically(store: Toystore, options: TroubleOptions): Promise<number> {
+export async function injectFaultsPeriodically(
+  store: Toystore,
+  options: FaultInjectionOptions,
+): Promise<number> {
   const { prng, forMs, everyMs, befall } = options;
   const endMs = performance.now() + forMs;
   let leaders = 0;
@@ -32,7 +35,7 @@ export async function injectFaultsPeriodically(store: Toystore, options: Trouble
 }
 
 /** Kills a replica with -9 and restarts it. Resolves when it counts towards the quorum again. */
-export async function killed(replica: ServiceProcess): Promise<void> {
+export async function killAndRestart(replica: ServiceProcess): Promise<void> {
   await replica.kill();
   await replica.start();
   await replica.line(/ recovered /);

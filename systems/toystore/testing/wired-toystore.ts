@@ -8,18 +8,18 @@ import { limits } from './limits.ts';
 import { Toystore, type ToystoreOptions } from './toystore.ts';
 
 /** A toy store with each process in its own network namespace, whose link a test can take down. */
-export class WiredToystore {
+export class NamespacedToystore {
   readonly store: Toystore;
   readonly #network: Network;
   readonly #folder: string;
 
   /** Resolves when the store accepts orders. */
-  static async start(options: ToystoreOptions): Promise<WiredToystore> {
+  static async start(options: ToystoreOptions): Promise<NamespacedToystore> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-toystore-netns-'));
     const network = await Network.create({ folder, machines: 5, port: 8100 });
     try {
       const store = await Toystore.start({ ...options, machines: network.machines });
-      return new WiredToystore(store, network, folder);
+      return new NamespacedToystore(store, network, folder);
     } catch (error) {
       await network.close();
       await rm(folder, { recursive: true, force: true });

@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import type { Action, ActRequest } from '../../../operations/control/index.ts';
+import type { ActionRequest, ProcessAction } from '../../../operations/control/index.ts';
 import type { DockerCompose } from '../../compose/docker.ts';
 import { limits } from '../limits.ts';
 import type { DrillControl, DrilledProcess } from '../target.ts';
@@ -8,7 +8,7 @@ import type { DrillControl, DrilledProcess } from '../target.ts';
 /** `docker compose start` would also run the one-shot containers that a service depends on. */
 const restart = ['restart', '--no-deps'];
 
-const commands: Partial<Record<Action, readonly string[]>> = {
+const commands: Partial<Record<ProcessAction, readonly string[]>> = {
   kill: ['kill'],
   stop: ['stop'],
   pause: ['pause'],
@@ -44,7 +44,7 @@ export function composeControl(compose: DockerCompose, rows: readonly DrilledPro
     }
   };
 
-  const act = async ({ action, names }: ActRequest) => {
+  const act = async ({ action, names }: ActionRequest) => {
     const instances = rows
       .filter(({ service, instance }) => names.includes(service) || names.includes(instance))
       .map(({ instance }) => instance);

@@ -7,10 +7,16 @@ import type {
   SystemDrill,
 } from '../../../operations/topology/index.ts';
 import type { ComposeProcess, DockerCompose } from '../../compose/docker.ts';
-import { type Call, clientsVariable, type Message, marker, version } from './wire.ts';
+import {
+  type DrillClientsCall,
+  type DrillClientsMessage,
+  drillClientsVariable,
+  drillLinePrefix,
+  drillProtocolVersion,
+} from './wire.ts';
 
 /** The host's side of a drill's clients, which run in a one-off container of the console's service. */
-export class RemoteClients {
+export class RemoteDrillClients {
   readonly #process: ComposeProcess;
   readonly #pending = new Map<number, PromiseWithResolvers<unknown>>();
   /** Rejects when the container has ended. */
@@ -20,11 +26,19 @@ export class RemoteClients {
 
   /** Docker refuses a second container of this `name`, so only one drill runs at a time. */
   constructor(compose: DockerCompose, name: string, args: readonly string[]) {
-    const flags = ['--rm', '-T', '--no-deps', '--name', name, '-e', `${clientsVariable}=${version}`];
+    const flags = [
+      '--rm',
+      '-T',
+      '--no-deps',
+      '--name',
+      name,
+      '-e',
+      `${drillClientsVariable}=${drillProtocolVersion}`,
+    ];
     this.#process = compose.start(['run', ...flags, 'console', 'holdfast', 'drill', ...args]);
     createInterface(this.#process.stdout).on('line', (line) => {
-      const at = line.indexOf(marker);
-      if (at >= 0) this.#receive(JSON.parse(line.slice(at + marker.length)));
+      const at = line.indexOf(drillLinePrefix);
+      if (at >= 0) this.#receive(JSON.parse(line.slice(at + drillLinePrefix.length)));
     });
     this.#ended = this.#process.done
       .then(
@@ -38,7 +52,7 @@ export class RemoteClients {
     this.#ended.catch(() => {});
   }
 
-  async call<Result = void>(call: Call): Promise<Result> {
+  async call<Result = void>(call: DrillClientsCall): Promise<Result> {
     const id = ++this.#lastId;
     const response = Promise.withResolvers<unknown>();
     this.#pending.set(id, response);
@@ -47,7 +61,7 @@ export class RemoteClients {
   }
 
   /** Returns a system's `drill` with its code running in the container. */
-  drillOf(own: SystemDrill, start: Extract<Call, { method: 'start' }>): SystemDrill {
+  drillOf(own: SystemDrill, start: Extract<DrillClientsCall, { method: 'start' }>): SystemDrill {
     const startClients = async ({ record }: DrillContext) => {
       this.#record = record;
       await this.call(start);
@@ -67,7 +81,7 @@ export class RemoteClients {
     await this.#ended.catch(() => {});
   }
 
-  #receive(message: Message): void {
+  #receive(message: DrillClientsMessage): void {
     if ('operation' in message) {
       const { operation } = message;
       this.#record?.({ ...operation, startMs: operation.startMs + performance.now() });

@@ -6,18 +6,25 @@ import type { Clients, DrillContext, Topology } from '../../../operations/topolo
 import { deploymentFromEnvironment } from '../../commands/cluster.ts';
 import type { Invocation } from '../../invocation.ts';
 import { drillableSystems } from '../plan.ts';
-import { type Call, clientsVariable, type Message, marker, version } from './wire.ts';
+import {
+  type DrillClientsCall,
+  type DrillClientsMessage,
+  drillClientsVariable,
+  drillLinePrefix,
+  drillProtocolVersion,
+} from './wire.ts';
 
 const stale = (what: string): HoldfastError =>
   new HoldfastError('failed_precondition', `The image ${what}. Rebuild it: docker compose up -d --build`);
 
 /** The container's side of a drill: runs clients as the host directs, until standard input ends. */
-export async function serveClients(
+export async function serveDrillClients(
   { environment, out, err }: Invocation,
   topology: Topology,
 ): Promise<void> {
-  if (environment[clientsVariable] !== version) throw stale('has another release of Holdfast');
-  const send = (message: Message): void => out.exact(marker + JSON.stringify(message));
+  if (environment[drillClientsVariable] !== drillProtocolVersion)
+    throw stale('has another release of Holdfast');
+  const send = (message: DrillClientsMessage): void => out.exact(drillLinePrefix + JSON.stringify(message));
   const place = await deploymentFromEnvironment(environment);
   let { workloads } = planDeployment(topology, 'drill');
 
@@ -50,7 +57,7 @@ export async function serveClients(
   };
 
   let clients: Clients | undefined;
-  const handle = async (call: Call): Promise<unknown> => {
+  const handle = async (call: DrillClientsCall): Promise<unknown> => {
     if (call.method === 'ping') return;
     if (call.method === 'leader') return drillOf(call.system).leader?.(context);
     if (call.method !== 'start') return clients?.[call.method]?.();
@@ -60,7 +67,7 @@ export async function serveClients(
   };
 
   for await (const line of createInterface(process.stdin)) {
-    const { id, ...call } = JSON.parse(line) as Call & { id: number };
+    const { id, ...call } = JSON.parse(line) as DrillClientsCall & { id: number };
     handle(call).then(
       (result) => send({ id, result }),
       (error: unknown) => send({ id, error: describeError(error) }),

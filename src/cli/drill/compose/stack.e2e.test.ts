@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { fixture, TestFolder, waitMs } from '../../testing/harness.ts';
+import { fixtureServiceUrl, TestFolder, waitMs } from '../../testing/harness.ts';
 
 // src/operations/deploy/bridge.soak.ts runs the drills with the real Docker Compose.
 
@@ -18,7 +18,7 @@ const config = `
       cleanUp: async () => writeFileSync('cleaned', ''),
     };
   };
-  const services = { web: { main: new URL('${fixture}'), port: 8085, instances: 2 } };
+  const services = { web: { main: new URL('${fixtureServiceUrl}'), port: 8085, instances: 2 } };
   const drill = { clients: async () => ({ startClients }) };
   export default defineConfig({ systems: [defineSystem({ name: 'shop', services, drill })] });
 `;

@@ -5,10 +5,10 @@ import type { DockerCompose } from '../../compose/docker.ts';
 import type { PlannedDrill } from '../plan.ts';
 import type { DrillControl, DrilledProcess } from '../target.ts';
 import { composeControl, findUnhealthyServices } from './control.ts';
-import { RemoteClients } from './remote-clients.ts';
+import { RemoteDrillClients } from './remote-clients.ts';
 
 /** A Compose stack that is ready for drills. */
-export interface DrilledStack {
+export interface ComposeDrillStack {
   readonly client: DrillControl;
   readonly rows: readonly DrilledProcess[];
   /** The drills that it can run, with their clients in a container. */
@@ -22,12 +22,12 @@ const refusal = (text: string): HoldfastError => new HoldfastError('failed_preco
  * Starts the container of the clients, with `clientArgs` for its `holdfast drill`. Throws a HoldfastError if
  * none of the drills can run now.
  */
-export async function openStack(
+export async function openComposeDrillStack(
   compose: DockerCompose,
   topology: Topology,
   chosen: readonly PlannedDrill[],
   clientArgs: readonly string[],
-): Promise<DrilledStack> {
+): Promise<ComposeDrillStack> {
   const possible = chosen.filter(({ drill }) => drill.isPortable);
   if (possible.length === 0) {
     const text = `The drill ${chosen[0]?.drill.name} needs the fault injection or timing of holdfast up`;
@@ -53,7 +53,7 @@ export async function openStack(
   const hasScenario = topology.systems.some(({ scenario, drill }) => scenario && !drill);
   const databases = hasScenario ? await databaseUrls(compose, topology, services) : {};
   const [container] = await compose.containers('console');
-  const clients = new RemoteClients(compose, `${container?.Project}-drill`, clientArgs);
+  const clients = new RemoteDrillClients(compose, `${container?.Project}-drill`, clientArgs);
   await clients.call({ method: 'ping' });
 
   const planned = there.map(({ drill, system }) => {

@@ -6,13 +6,13 @@ import type { ClientOperation } from '../../../operations/topology/index.ts';
  */
 
 /** With this variable set to `version`, `holdfast drill` serves the protocol. */
-export const clientsVariable = 'HOLDFAST_DRILL_CLIENTS';
-export const version = '1';
+export const drillClientsVariable = 'HOLDFAST_DRILL_CLIENTS';
+export const drillProtocolVersion = '1';
 
 /** Precedes each line of the container, so that clients may print lines of their own. */
-export const marker = 'holdfast-drill ';
+export const drillLinePrefix = 'holdfast-drill ';
 
-export type Call =
+export type DrillClientsCall =
   | { readonly method: 'ping' | 'stop' | 'check' | 'cleanUp' }
   | { readonly method: 'leader'; readonly system: string }
   | {
@@ -24,7 +24,7 @@ export type Call =
       readonly databases: Readonly<Record<string, string>>;
     };
 
-export type Message =
+export type DrillClientsMessage =
   | { readonly id: number; readonly result?: unknown; readonly error?: string }
   /** The two processes share no clock, so `startMs` counts from when the message is sent. */
   | { readonly operation: ClientOperation };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Action, ProcessRow, ProcessState } from '../../../operations/control/index.ts';
+import type { ProcessAction, ProcessRow, ProcessState } from '../../../operations/control/index.ts';
 import { actionWarnings } from './action-warnings.ts';
 
 /** Builds a row from a text such as `echo-a-1 stopped`, or `echo-b-1 ready 0` with a weight. */
@@ -23,7 +23,7 @@ function rowOf(text: string): ProcessRow {
 
 const rows = ['registry', 'echo-a-1', 'echo-a-2', 'echo-b-1', 'gateway', 'collector'];
 const told = (
-  action: Action,
+  action: ProcessAction,
   names: readonly string[],
   ...changes: readonly string[]
 ): readonly string[] => {

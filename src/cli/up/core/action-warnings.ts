@@ -1,9 +1,14 @@
-import type { Action, ActResult, ProcessRow, ProcessState } from '../../../operations/control/index.ts';
-import { withUndo } from './describe.ts';
+import type {
+  ActionResult,
+  ProcessAction,
+  ProcessRow,
+  ProcessState,
+} from '../../../operations/control/index.ts';
+import { withUndoCommand } from './describe.ts';
 
 /** Returns warnings about an action's effect on callers, to be printed before it runs. */
 export function actionWarnings(
-  action: Action,
+  action: ProcessAction,
   rows: readonly ProcessRow[],
   names: readonly string[],
 ): readonly string[] {
@@ -41,11 +46,11 @@ function unlistedText(rows: readonly ProcessRow[], meant: readonly ProcessRow[])
   const absence = registryOutageOf(registry.state);
   return absence === undefined
     ? []
-    : [`What starts now is not listed and finds no instance yet: ${withUndo(absence)}`];
+    : [`What starts now is not listed and finds no instance yet: ${withUndoCommand(absence)}`];
 }
 
 /** Explains why the registry is unavailable, and the remedy. Returns undefined if it should be available. */
-export function registryOutageOf(registry: ProcessState): Pick<ActResult, 'text' | 'undo'> | undefined {
+export function registryOutageOf(registry: ProcessState): Pick<ActionResult, 'text' | 'undo'> | undefined {
   if (registry === 'paused')
     return { text: 'the registry is paused.', undo: 'npx holdfast resume registry' };
   if (registry === 'stopped' || registry === 'draining')

@@ -1,6 +1,6 @@
 import { jsonOrUndefined } from '../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
-import { safeLine } from '../../terminal/safe-line.ts';
+import { sanitizeLine } from '../../terminal/safe-line.ts';
 
 /**
  * The last output of a process, and the line that explains its exit. For an uncaught error Node prints the
@@ -21,13 +21,13 @@ export class CrashOutput {
    * and control characters are removed, because it is embedded in messages.
    */
   reason(): string | undefined {
-    const plain = this.#lines.map(({ text, error }) => ({ text: safeLine(text, false), error }));
+    const plain = this.#lines.map(({ text, error }) => ({ text: sanitizeLine(text, false), error }));
     const relevant = plain.filter(({ text }) => !noise.test(text));
     const line =
       relevant.findLast(({ text }) => namesAnError.test(text)) ??
       relevant.findLast(({ error }) => error) ??
       relevant.at(-1);
-    return line === undefined ? undefined : safeLine(messageOf(line.text.trim()), false);
+    return line === undefined ? undefined : sanitizeLine(messageOf(line.text.trim()), false);
   }
 }
 

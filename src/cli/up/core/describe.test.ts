@@ -1,9 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { actions, type ProcessState } from '../../../operations/control/index.ts';
-import { duration, exitText, problemText, refusal, reportText, slowStartText } from './describe.ts';
-import type { Exit, SupervisorReport, SupervisorView } from './supervisor.ts';
+import { type ProcessState, processActions } from '../../../operations/control/index.ts';
+import {
+  actionRefusal,
+  exitText,
+  formatDuration,
+  problemText,
+  reportText,
+  slowStartText,
+} from './describe.ts';
+import type { ProcessExit, SupervisorReport, SupervisorView } from './supervisor.ts';
 
-const crash: Exit = { pid: 7, code: 1, signal: null, asked: false };
+const crash: ProcessExit = { pid: 7, code: 1, signal: null, asked: false };
 
 const view = (state: ProcessState, more: Partial<SupervisorView> = {}): SupervisorView => ({
   state,
@@ -28,7 +35,7 @@ describe('process status messages', () => {
     );
   });
 
-  it.each<[Exit, string]>([
+  it.each<[ProcessExit, string]>([
     [crash, 'exited with code 1'],
     [{ ...crash, code: null, signal: 'SIGKILL' }, 'killed by SIGKILL'],
     [{ ...crash, code: null }, 'could not be started'],
@@ -77,9 +84,9 @@ describe('process status messages', () => {
       ...['starting', 'ready', 'ejected', 'draining'],
       ...['stopped', 'paused', 'backing-off'],
     ] as ProcessState[];
-    const table = actions.map((action) => {
+    const table = processActions.map((action) => {
       const cells = states.map((state) => {
-        const refused = refusal('a-1', action, view(state));
+        const refused = actionRefusal('a-1', action, view(state));
         return refused === undefined ? 'do' : refused.ok ? 'already' : 'no';
       });
       return `${action.padEnd(7)} ${cells.join(' ')}`;
@@ -104,6 +111,6 @@ describe('process status messages', () => {
     [12_000, '12 s'],
     [15_260, '15.3 s'],
   ])('formats %d ms as %s', (ms, expected) => {
-    expect(duration(ms)).toBe(expected);
+    expect(formatDuration(ms)).toBe(expected);
   });
 });

@@ -1,11 +1,16 @@
-import type { Action, ActResult, DownResponse, ProcessRow } from '../../../operations/control/index.ts';
+import type {
+  ActionResult,
+  DownResponse,
+  ProcessAction,
+  ProcessRow,
+} from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { plural } from '../../terminal/text.ts';
-import type { Exit, SupervisorReport, SupervisorView } from './supervisor.ts';
+import type { ProcessExit, SupervisorReport, SupervisorView } from './supervisor.ts';
 
 /** The messages about processes, kept together so that they are consistent. */
 
-export function exitText({ code, signal }: Exit): string {
+export function exitText({ code, signal }: ProcessExit): string {
   if (signal !== null) return `killed by ${signal}`;
   return code === null ? 'could not be started' : `exited with code ${code}`;
 }
@@ -20,16 +25,20 @@ export function problemText(view: SupervisorView, reason: string | undefined): s
 }
 
 /** Appends the undo command for a terminal, where the console would show a button. */
-export function withUndo({ text, undo }: Pick<ActResult, 'text' | 'undo'>): string {
+export function withUndoCommand({ text, undo }: Pick<ActionResult, 'text' | 'undo'>): string {
   return undo === undefined ? text : `${text} Undo it with: ${undo}`;
 }
 
 /** Explains why an action does not apply now. Returns undefined if it does. */
-export function refusal(instance: string, action: Action, view: SupervisorView): ActResult | undefined {
+export function actionRefusal(
+  instance: string,
+  action: ProcessAction,
+  view: SupervisorView,
+): ActionResult | undefined {
   const { state, pid } = view;
   const alive = pid !== undefined;
-  const already = (text: string): ActResult => ({ instance, ok: true, text });
-  const impossible = (text: string, undo?: string): ActResult => ({ instance, ok: false, text, undo });
+  const already = (text: string): ActionResult => ({ instance, ok: true, text });
+  const impossible = (text: string, undo?: string): ActionResult => ({ instance, ok: false, text, undo });
   switch (action) {
     case 'stop':
       return state === 'stopped' ? already(`${instance} is stopped already.`) : undefined;
@@ -66,7 +75,8 @@ export function reportText(instance: string, report: SupervisorReport, reason: s
   switch (report.kind) {
     case 'ready': {
       const again = report.restarts > 0 ? ' again' : '';
-      return `${instance} is ready${again} (pid ${report.pid}), ${duration(report.tookMs)} after its start.`;
+      const took = formatDuration(report.tookMs);
+      return `${instance} is ready${again} (pid ${report.pid}), ${took} after its start.`;
     }
     case 'stopped':
       return report.exit.code === 0
@@ -80,14 +90,14 @@ export function reportText(instance: string, report: SupervisorReport, reason: s
       return `${instance} ${verb}${exitText(exit)}${because}. It starts again in ${againInMs} ms.`;
     }
     case 'drain-timeout':
-      return `${instance} did not stop within ${duration(report.afterMs)}: it is killed.`;
+      return `${instance} did not stop within ${formatDuration(report.afterMs)}: it is killed.`;
   }
 }
 
 /** `18 of 20 are ready after 15.8 s` */
 export function readyText(rows: readonly Pick<ProcessRow, 'state'>[], tookMs: number): string {
   const ready = rows.filter(({ state }) => state === 'ready').length;
-  return `${ready} of ${rows.length} are ready after ${duration(tookMs)}`;
+  return `${ready} of ${rows.length} are ready after ${formatDuration(tookMs)}`;
 }
 
 /** Names the processes that startup still waits for. */
@@ -103,9 +113,9 @@ export function slowStartText(
 }
 
 export const stoppedText = ({ stopped, tookMs }: DownResponse): string =>
-  `Stopped ${plural(stopped, 'process', 'processes')} in ${duration(tookMs)}.`;
+  `Stopped ${plural(stopped, 'process', 'processes')} in ${formatDuration(tookMs)}.`;
 
 /** `0.9 s`, `12 s`, `40 ms`. */
-export function duration(ms: number): string {
+export function formatDuration(ms: number): string {
   return ms < 100 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1).replace(/\.0$/, '')} s`;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isStartNoise } from './start-noise.ts';
+import { isRoutineStartupLine } from './start-noise.ts';
 
 const options = { collector: 'http://127.0.0.1:4318', keepsPort: true };
 const failedExport = (to) =>
@@ -16,5 +16,5 @@ test.each([
   ['2026-02-03 19:19:40 WARN error="The registry says nothing of chat: status 401"', false],
   ['plain output', false],
 ])('%s is hidden during the start: %s', (line, isHidden) => {
-  expect(isStartNoise(line, options)).toBe(isHidden);
+  expect(isRoutineStartupLine(line, options)).toBe(isHidden);
 });

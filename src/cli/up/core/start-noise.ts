@@ -1,6 +1,6 @@
 const routine = /^(?:[\d-]+ [\d:.]+ )?(?:INFO|DEBUG) |^\{.*?"(?:log\.)?level":"(?:info|debug)"/i;
 
-export interface StartNoiseOptions {
+export interface StartupLineOptions {
   /** The address of the collector, which starts last: a failed export to it is expected. */
   readonly collector: string | undefined;
   /** The line that names the port is shown, for programs that read the output. */
@@ -8,7 +8,7 @@ export interface StartNoiseOptions {
 }
 
 /** Whether a line that a process logs while the topology starts is left out of the output of `up`. */
-export function isStartNoise(line: string, { collector, keepsPort }: StartNoiseOptions): boolean {
+export function isRoutineStartupLine(line: string, { collector, keepsPort }: StartupLineOptions): boolean {
   if (routine.test(line)) return !(keepsPort && /\blistening\b/.test(line));
   // The gateway starts beside the registry, and may be first. A registry that fails is reported anyway.
   if (/The registry says nothing of .*ECONNREFUSED/.test(line)) return true;

@@ -12,7 +12,7 @@ import { limits } from '../../limits.ts';
  * while one drains, and otherwise for the probation.
  */
 export type SupervisorEvent = { readonly atMs: number } & (
-  | { readonly kind: Command }
+  | { readonly kind: SupervisorCommand }
   | { readonly kind: 'spawned'; readonly pid: number }
   | { readonly kind: 'spawn-failed' }
   /** The status that the process reported over its IPC channel. */
@@ -22,7 +22,7 @@ export type SupervisorEvent = { readonly atMs: number } & (
 );
 
 /** `end` kills the process permanently. `kill` sends SIGKILL, after which the process is restarted. */
-export type Command = 'start' | 'stop' | 'restart' | 'kill' | 'pause' | 'resume' | 'end';
+export type SupervisorCommand = 'start' | 'stop' | 'restart' | 'kill' | 'pause' | 'resume' | 'end';
 
 export interface StatusReport {
   readonly state: ReportedState;
@@ -43,11 +43,11 @@ export type SupervisorEffect =
 
 export type SupervisorReport =
   | { readonly kind: 'ready'; readonly pid: number; readonly restarts: number; readonly tookMs: number }
-  | { readonly kind: 'stopped'; readonly exit: Exit }
-  | { readonly kind: 'ended'; readonly exit: Exit; readonly againInMs: number }
+  | { readonly kind: 'stopped'; readonly exit: ProcessExit }
+  | { readonly kind: 'ended'; readonly exit: ProcessExit; readonly againInMs: number }
   | { readonly kind: 'drain-timeout'; readonly afterMs: number };
 
-export interface Exit {
+export interface ProcessExit {
   readonly pid: number | undefined;
   readonly code: number | null;
   readonly signal: string | null;
@@ -68,7 +68,7 @@ export interface SupervisorView {
    * Consecutive unrequested exits, none after a steady run. 0 means that the process is not crash-looping.
    */
   readonly failures: number;
-  readonly lastExit: Exit | undefined;
+  readonly lastExit: ProcessExit | undefined;
 }
 
 interface Incarnation {
@@ -99,7 +99,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
   #sinceMs = 0;
   /** How long the next incarnation must stay ready to pass probation, or 0 if there was no crash. */
   #probationMs = 0;
-  #lastExit: Exit | undefined;
+  #lastExit: ProcessExit | undefined;
 
   view(): SupervisorView {
     return {
@@ -246,7 +246,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
   #ended(atMs: number, code: number | null, signal: string | null): SupervisorEffect[] {
     const current = must(this.#current, 'an incarnation that ended');
     this.#current = undefined;
-    const exit: Exit = { pid: current.pid, code, signal, asked: current.asked };
+    const exit: ProcessExit = { pid: current.pid, code, signal, asked: current.asked };
     this.#lastExit = exit;
     const effects: SupervisorEffect[] = [];
     if (current.draining || current.onProbation) effects.push({ kind: 'cancel-timer' });

@@ -1,24 +1,24 @@
 import { setTimeout } from 'node:timers/promises';
 import { unreachable } from '../../../foundation/std/index.ts';
-import type { Action, ActResult } from '../../../operations/control/index.ts';
+import type { ActionResult, ProcessAction } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { registryOutageOf } from '../core/action-warnings.ts';
-import { exitText, problemText, refusal } from '../core/describe.ts';
-import type { Ejection } from './ejector.ts';
-import type { Member } from './member.ts';
+import { actionRefusal, exitText, problemText } from '../core/describe.ts';
+import type { EjectionAction } from './ejector.ts';
+import type { SupervisedProcess } from './member.ts';
 
 /**
  * Acts on all processes concurrently, except for restarts, which are rolling so that a service with several
  * instances stays available. The next one stops only when the previous is ready and its callers have
  * discovered it.
  */
-export async function actOnAll(
-  members: readonly Member[],
-  action: Exclude<Action, Ejection>,
-  registry: Member | undefined,
-): Promise<readonly ActResult[]> {
+export async function applyActionToAll(
+  members: readonly SupervisedProcess[],
+  action: Exclude<ProcessAction, EjectionAction>,
+  registry: SupervisedProcess | undefined,
+): Promise<readonly ActionResult[]> {
   if (action !== 'restart') return Promise.all(members.map((member) => act(member, action, registry)));
-  const results: ActResult[] = [];
+  const results: ActionResult[] = [];
   for (const [index, member] of members.entries()) {
     const { instance, service } = member.spec;
     const failed = results.find(({ ok }) => !ok);
@@ -38,15 +38,15 @@ export async function actOnAll(
 
 /** Applies one action to one process, and resolves to a message once it has taken effect. */
 async function act(
-  member: Member,
-  action: Exclude<Action, Ejection>,
-  registry: Member | undefined,
-): Promise<ActResult> {
+  member: SupervisedProcess,
+  action: Exclude<ProcessAction, EjectionAction>,
+  registry: SupervisedProcess | undefined,
+): Promise<ActionResult> {
   const { instance } = member.spec;
   const before = member.view;
-  const refused = refusal(instance, action, before);
+  const refused = actionRefusal(instance, action, before);
   if (refused !== undefined) return refused;
-  const done = (text: string, undo?: string): ActResult => ({ instance, ok: true, text, undo });
+  const done = (text: string, undo?: string): ActionResult => ({ instance, ok: true, text, undo });
   member.send(action);
   switch (action) {
     case 'stop': {
@@ -74,11 +74,11 @@ async function act(
 const stopMaxMs = limits.drainMaxMs + limits.killWaitMaxMs;
 
 async function started(
-  member: Member,
+  member: SupervisedProcess,
   verb: string,
   pidBefore: number | undefined,
-  registry: Member | undefined,
-): Promise<ActResult> {
+  registry: SupervisedProcess | undefined,
+): Promise<ActionResult> {
   const { instance } = member.spec;
   // The previous incarnation may still be draining. Its exit is not the result of this action.
   await member.until(({ pid }) => pid !== pidBefore && pid !== undefined, stopMaxMs);
@@ -98,7 +98,7 @@ async function started(
 }
 
 /** The result for a process that reached another state than the requested one. */
-function interrupted(member: Member): ActResult {
+function interrupted(member: SupervisedProcess): ActionResult {
   const { view, reason } = member;
   const { instance } = member.spec;
   const problem = problemText(view, reason) ?? (view.lastExit && exitText(view.lastExit));

@@ -1,22 +1,22 @@
 import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
-  type ActRequest,
-  type ActResponse,
-  ask,
+  type ActionRequest,
+  type ActionResponse,
+  controlPaths,
   type DownResponse,
   type DrillEvent,
   type DrillRequest,
   type FaultPlan,
   type HealResponse,
-  isRefused,
+  isConnectionRefused,
   openResponse,
   type ProcessList,
-  paths,
+  requestJson,
   type StopResponse,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
-import { joinCluster } from '../network.ts';
+import { useClusterCertificate } from '../network.ts';
 import { clusterKeyFile, readClusterKey } from './data-folder.ts';
 import { isAlive, type RunRecord, readRunFile } from './run-file.ts';
 
@@ -24,7 +24,7 @@ import { isAlive, type RunRecord, readRunFile } from './run-file.ts';
 export interface ControlClient {
   readonly record: RunRecord;
   list(): Promise<ProcessList>;
-  act(request: ActRequest): Promise<ActResponse>;
+  act(request: ActionRequest): Promise<ActionResponse>;
   down(): Promise<DownResponse>;
   readonly drills: DrillClient;
 }
@@ -38,7 +38,7 @@ export interface DrillClient {
   hold(request: DrillRequest): Promise<AbortSignal>;
   tell(event: DrillEvent): Promise<unknown>;
   /** Applies an action, as `holdfast kill` and similar commands do. It is rejected once the drill is over. */
-  act(request: ActRequest): Promise<ActResponse>;
+  act(request: ActionRequest): Promise<ActionResponse>;
   /** Replaces all active faults with this plan. */
   impose(plan: FaultPlan): Promise<unknown>;
   /** Removes every fault that a drill may have injected. */
@@ -60,7 +60,7 @@ export type SupervisorLookup =
   | { readonly kind: 'unreadable'; readonly error: unknown };
 
 /** Finds the `up` that a data folder belongs to. */
-export async function findRunning(folder: string): Promise<SupervisorLookup> {
+export async function findRunningSupervisor(folder: string): Promise<SupervisorLookup> {
   const startedMs = performance.now();
   for (;;) {
     const found = readRunFile(folder);
@@ -86,10 +86,10 @@ async function connectAt(folder: string, record: RunRecord, port: number): Promi
     if (key === undefined) return { kind: 'locked', record, why: `${file} is gone.` };
     const client = clientOf(record, port, key);
     const list = await client.list();
-    joinCluster(record.tls, list.processes);
+    useClusterCertificate(record.tls, list.processes);
     return { kind: 'running', client, list };
   } catch (error) {
-    if (isRefused(error)) return { kind: 'dead', record };
+    if (isConnectionRefused(error)) return { kind: 'dead', record };
     if (!(error instanceof HoldfastError)) return { kind: 'silent', record };
     const changed = error.code === 'unauthenticated';
     return { kind: 'locked', record, why: changed ? `${file} holds another key by now.` : error.message };
@@ -100,7 +100,7 @@ async function connectAt(folder: string, record: RunRecord, port: number): Promi
 const startWaitMs =
   limits.drainMaxMs + limits.killWaitMaxMs + limits.readyWaitMaxMs + limits.listedWaitMaxMs;
 /** Restarts are sequential. All other actions run concurrently. */
-const actWaitMs = ({ action }: ActRequest): number =>
+const actWaitMs = ({ action }: ActionRequest): number =>
   action === 'restart' ? limits.restartAllMaxMs : startWaitMs + limits.controlTimeoutMs;
 /** The timeout of `down` allows for three consecutive drains. */
 const downWaitMs = 3 * limits.drainMaxMs + limits.controlTimeoutMs;
@@ -109,9 +109,9 @@ const healWaitMs = limits.healMaxMs + limits.controlTimeoutMs;
 function clientOf(record: RunRecord, port: number, key: string): ControlClient {
   return {
     record,
-    list: () => ask({ port, key, path: paths.processes, waitMs: limits.controlTimeoutMs }),
-    act: (body) => ask({ port, key, path: paths.act, body, waitMs: actWaitMs(body) }),
-    down: () => ask({ port, key, path: paths.down, body: {}, waitMs: downWaitMs }),
+    list: () => requestJson({ port, key, path: controlPaths.processes, waitMs: limits.controlTimeoutMs }),
+    act: (body) => requestJson({ port, key, path: controlPaths.act, body, waitMs: actWaitMs(body) }),
+    down: () => requestJson({ port, key, path: controlPaths.down, body: {}, waitMs: downWaitMs }),
     drills: drillClient(port, key),
   };
 }
@@ -119,15 +119,16 @@ function clientOf(record: RunRecord, port: number, key: string): ControlClient {
 export function drillClient(port: number, key: string): DrillClient {
   return {
     async hold(body) {
-      const response = await openResponse({ port, key, path: paths.drill, body });
+      const response = await openResponse({ port, key, path: controlPaths.drill, body });
       const lost = new AbortController();
       response.on('close', () => lost.abort()).resume();
       return lost.signal;
     },
-    tell: (body) => ask({ port, key, path: paths.drillEvents, body, waitMs: limits.controlTimeoutMs }),
-    act: (body) => ask({ port, key, path: paths.drillAct, body, waitMs: actWaitMs(body) }),
-    impose: (body) => ask({ port, key, path: paths.drillFaults, body, waitMs: healWaitMs }),
-    heal: () => ask({ port, key, path: paths.drillHeal, body: {}, waitMs: healWaitMs }),
-    stop: () => ask({ port, key, path: paths.drillStop, body: {}, waitMs: healWaitMs }),
+    tell: (body) =>
+      requestJson({ port, key, path: controlPaths.drillEvents, body, waitMs: limits.controlTimeoutMs }),
+    act: (body) => requestJson({ port, key, path: controlPaths.drillAct, body, waitMs: actWaitMs(body) }),
+    impose: (body) => requestJson({ port, key, path: controlPaths.drillFaults, body, waitMs: healWaitMs }),
+    heal: () => requestJson({ port, key, path: controlPaths.drillHeal, body: {}, waitMs: healWaitMs }),
+    stop: () => requestJson({ port, key, path: controlPaths.drillStop, body: {}, waitMs: healWaitMs }),
   };
 }

@@ -3,16 +3,16 @@ import { connect, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { limits } from '../../limits.ts';
 import { startControlServer } from './control-server.ts';
-import { Drills } from './drills.ts';
-import { Fleet } from './fleet.ts';
-import { Injector } from './injector.ts';
+import { DrillCoordinator } from './drills.ts';
+import { ProcessFleet } from './fleet.ts';
+import { FaultInjector } from './injector.ts';
 
 const list = {
   ...{ id: 'x', pid: 1, startedAt: '', config: '', draining: false, console: null },
   ...{ processes: [], events: [] },
 };
-const fleet = new Fleet([], {} as never);
-const injector = new Injector('key');
+const fleet = new ProcessFleet([], {} as never);
+const injector = new FaultInjector('key');
 let started: Awaited<ReturnType<typeof startControlServer>>;
 let sockets: Socket[];
 beforeEach(async () => {
@@ -21,7 +21,7 @@ beforeEach(async () => {
     list: () => list,
     act: async () => ({ results: [] }),
     down: async () => ({ stopped: 0, tookMs: 0 }),
-    drills: new Drills({ fleet, injector, refusal: undefined, say: () => {} }),
+    drills: new DrillCoordinator({ fleet, injector, refusal: undefined, say: () => {} }),
     systems: () => ({ systems: [], refusal: null }),
     startDrill: async () => ({}),
   });

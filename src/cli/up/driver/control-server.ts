@@ -4,27 +4,27 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo, Socket } from 'node:net';
 import { HoldfastError, jsonOrUndefined, keyHeader } from '../../../foundation/std/index.ts';
 import {
-  type ActRequest,
-  type ActResponse,
-  actions,
+  type ActionRequest,
+  type ActionResponse,
+  controlPaths,
   type DownResponse,
   type DrillEvent,
   type DrillRequest,
   type FaultPlan,
   type ProcessList,
-  paths,
+  processActions,
   type SystemList,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
-import type { Drills } from './drills.ts';
+import type { DrillCoordinator } from './drills.ts';
 
 /** The operations that a running `up` offers to other commands. */
 export interface ControlOperations {
   list(): ProcessList;
-  act(request: ActRequest, who: 'operator' | 'drill'): Promise<ActResponse>;
+  act(request: ActionRequest, who: 'operator' | 'drill'): Promise<ActionResponse>;
   /** Resolves when everything has stopped. */
   down(): Promise<DownResponse>;
-  readonly drills: Drills;
+  readonly drills: DrillCoordinator;
   /** Lists the running systems and their drills. */
   systems(): SystemList;
   /** Resolves when the drill has begun. Throws `failed_precondition` when it cannot. */
@@ -73,32 +73,32 @@ async function route(
 ): Promise<unknown> {
   const { drills } = controlled;
   switch (`${request.method} ${request.url}`) {
-    case `GET ${paths.processes}`:
+    case `GET ${controlPaths.processes}`:
       return controlled.list();
-    case `GET ${paths.systems}`:
+    case `GET ${controlPaths.systems}`:
       return controlled.systems();
-    case `POST ${paths.act}`:
+    case `POST ${controlPaths.act}`:
       return controlled.act(actRequest(await bodyOf(request)), 'operator');
-    case `POST ${paths.down}`:
+    case `POST ${controlPaths.down}`:
       return controlled.down();
-    case `POST ${paths.drill}`:
+    case `POST ${controlPaths.drill}`:
       return drills.hold(drillRequest(await bodyOf(request)), response);
-    case `POST ${paths.drillStart}`:
+    case `POST ${controlPaths.drillStart}`:
       return controlled.startDrill(drillRequest(await bodyOf(request)));
-    case `GET ${paths.drillEvents}`:
+    case `GET ${controlPaths.drillEvents}`:
       return drills.follow(response);
-    case `POST ${paths.drillEvents}`:
+    case `POST ${controlPaths.drillEvents}`:
       return drills.forward((await bodyOf(request)) as unknown as DrillEvent);
-    case `POST ${paths.drillAct}`: {
+    case `POST ${controlPaths.drillAct}`: {
       const action = actRequest(await bodyOf(request));
       drills.requireRunning();
       return controlled.act(action, 'drill');
     }
-    case `POST ${paths.drillFaults}`:
+    case `POST ${controlPaths.drillFaults}`:
       return drills.impose((await bodyOf(request)) as FaultPlan);
-    case `POST ${paths.drillHeal}`:
+    case `POST ${controlPaths.drillHeal}`:
       return drills.heal();
-    case `POST ${paths.drillStop}`:
+    case `POST ${controlPaths.drillStop}`:
       return drills.stop();
     default:
       throw new HoldfastError('not_found', `There is no ${request.method} ${request.url} here.`);
@@ -128,8 +128,8 @@ async function bodyOf(request: IncomingMessage): Promise<JsonObject> {
   throw invalidBody('a JSON object');
 }
 
-function actRequest({ action, names }: JsonObject): ActRequest {
-  const known = actions.find((each) => each === action);
+function actRequest({ action, names }: JsonObject): ActionRequest {
+  const known = processActions.find((each) => each === action);
   if (known === undefined || !Array.isArray(names) || !names.every((name) => typeof name === 'string'))
     throw invalidBody('{"action":"...","names":["..."]}');
   return { action: known, names };

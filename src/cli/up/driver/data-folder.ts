@@ -34,7 +34,7 @@ export function openClusterKey(path: string): string {
 /** This file exists while `holdfast restore` replaces the data. */
 export const restoreMarkerOf = (path: string): string => join(path, 'restoring');
 
-export function refuseHalfRestored(path: string): void {
+export function refuseIncompleteRestore(path: string): void {
   if (!existsSync(restoreMarkerOf(path))) return;
   const text = `A restore into ${path} was interrupted, so its data is incomplete. Run that restore again.`;
   throw new HoldfastError('failed_precondition', text);

@@ -3,9 +3,9 @@ import { get, type IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { keyHeader } from '../../../foundation/std/index.ts';
-import { paths } from '../../../operations/control/index.ts';
+import { controlPaths } from '../../../operations/control/index.ts';
 import { type DrillControl, startDrillControl } from '../../testing/drill-control.ts';
-import { Fleet } from './fleet.ts';
+import { ProcessFleet } from './fleet.ts';
 
 const request = { drill: 'kill', system: 'shop' };
 let control: DrillControl;
@@ -22,7 +22,11 @@ async function restart(options: Parameters<typeof startDrillControl>[0]): Promis
 }
 
 async function follow(): Promise<AsyncIterator<string>> {
-  const asked = get({ port: control.port, path: paths.drillEvents, headers: { [keyHeader]: control.key } });
+  const asked = get({
+    port: control.port,
+    path: controlPaths.drillEvents,
+    headers: { [keyHeader]: control.key },
+  });
   asked.on('error', () => {});
   const [answer] = (await once(asked, 'response')) as [IncomingMessage];
   return createInterface(answer)[Symbol.asyncIterator]();
@@ -52,7 +56,7 @@ it('streams drill events to early and late subscribers, including the abandonmen
 });
 
 it('reports healed: false when the instances do not recover', async () => {
-  const fleet = new Fleet([], {} as never);
+  const fleet = new ProcessFleet([], {} as never);
   // A draining fleet never restarts its processes.
   await fleet.drain();
   await restart({ fleet });

@@ -9,12 +9,12 @@ import type {
   StopResponse,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
-import type { Fleet } from './fleet.ts';
-import type { Injector } from './injector.ts';
+import type { ProcessFleet } from './fleet.ts';
+import type { FaultInjector } from './injector.ts';
 
-export interface DrillsOptions {
-  readonly fleet: Fleet;
-  readonly injector: Injector;
+export interface DrillCoordinatorOptions {
+  readonly fleet: ProcessFleet;
+  readonly injector: FaultInjector;
   /** Why faults may not be injected here, or undefined if they may. */
   readonly refusal: string | undefined;
   readonly say: (text: string) => void;
@@ -40,13 +40,13 @@ interface Held {
  * reason, every fault that a drill can inject is removed. A drill starts only when all instances are ready,
  * so the state to restore is known.
  */
-export class Drills {
-  readonly #options: DrillsOptions;
+export class DrillCoordinator {
+  readonly #options: DrillCoordinatorOptions;
   readonly #followers = new Set<ServerResponse>();
   #events: string[] = [];
   #held: Held | undefined;
 
-  constructor(options: DrillsOptions) {
+  constructor(options: DrillCoordinatorOptions) {
     this.#options = options;
   }
 

@@ -1,12 +1,12 @@
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
-import { type Action, type ActResult, ask } from '../../../operations/control/index.ts';
+import { type ActionResult, type ProcessAction, requestJson } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 import { registryOutageOf } from '../core/action-warnings.ts';
-import { refusal } from '../core/describe.ts';
-import type { Fleet } from './fleet.ts';
-import type { Member } from './member.ts';
+import { actionRefusal } from '../core/describe.ts';
+import type { ProcessFleet } from './fleet.ts';
+import type { SupervisedProcess } from './member.ts';
 
-export type Ejection = Extract<Action, 'eject' | 'restore'>;
+export type EjectionAction = Extract<ProcessAction, 'eject' | 'restore'>;
 
 const path = '/_holdfast/ejection';
 
@@ -14,7 +14,7 @@ const path = '/_holdfast/ejection';
  * Ejects instances from load balancing and restores them. Requests from all clients are serialized, so that
  * the last instance that takes calls is never ejected.
  */
-export class Ejector {
+export class InstanceEjector {
   readonly #clusterKey: string;
   #work: Promise<unknown> = Promise.resolve();
 
@@ -22,9 +22,13 @@ export class Ejector {
     this.#clusterKey = clusterKey;
   }
 
-  act(chosen: readonly Member[], action: Ejection, fleet: Fleet): Promise<readonly ActResult[]> {
+  act(
+    chosen: readonly SupervisedProcess[],
+    action: EjectionAction,
+    fleet: ProcessFleet,
+  ): Promise<readonly ActionResult[]> {
     const done = this.#work.then(async () => {
-      const results: ActResult[] = [];
+      const results: ActionResult[] = [];
       for (const member of chosen) results.push(await this.#act(member, action, fleet));
       return results;
     });
@@ -32,19 +36,23 @@ export class Ejector {
     return done;
   }
 
-  async #act(member: Member, action: Ejection, fleet: Fleet): Promise<ActResult> {
+  async #act(
+    member: SupervisedProcess,
+    action: EjectionAction,
+    fleet: ProcessFleet,
+  ): Promise<ActionResult> {
     const { instance, service, port } = member.spec;
-    const refused = refusal(instance, action, member.view);
+    const refused = actionRefusal(instance, action, member.view);
     if (refused !== undefined) return refused;
 
     const isEjection = action === 'eject';
-    const failed = (text: string): ActResult => ({ instance, ok: false, text });
+    const failed = (text: string): ActionResult => ({ instance, ok: false, text });
     if (isEjection && !fleet.members.some((other) => other !== member && takesCalls(other, service)))
       return failed(`${instance} is not ejected: no other instance of ${service} takes calls.`);
 
     try {
       const method = isEjection ? 'PUT' : 'DELETE';
-      await ask({ port, key: this.#clusterKey, path, method, waitMs: limits.ejectionTimeoutMs });
+      await requestJson({ port, key: this.#clusterKey, path, method, waitMs: limits.ejectionTimeoutMs });
     } catch (error) {
       const why =
         error instanceof HoldfastError ? error.message : `it does not respond (${describeError(error)}).`;
@@ -65,5 +73,5 @@ export class Ejector {
   }
 }
 
-const takesCalls = ({ spec, view }: Member, service: string): boolean =>
+const takesCalls = ({ spec, view }: SupervisedProcess, service: string): boolean =>
   spec.service === service && view.state === 'ready' && spec.weight !== 0;

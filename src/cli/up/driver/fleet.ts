@@ -4,10 +4,10 @@ import type { ProcessRow } from '../../../operations/control/index.ts';
 import { engineLimits } from '../../../operations/engines/index.ts';
 import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
-import { suggestion } from '../../terminal/text.ts';
+import { suggestName } from '../../terminal/text.ts';
 import { problemText } from '../core/describe.ts';
 import type { SupervisorView } from '../core/supervisor.ts';
-import { Member, type MemberDependencies } from './member.ts';
+import { SupervisedProcess, type SupervisedProcessDependencies } from './member.ts';
 
 /**
  * The gateway stops first, so that no new request comes in. The registry stops after the services that
@@ -17,15 +17,15 @@ import { Member, type MemberDependencies } from './member.ts';
 export const stopOrder = ['gateway', 'service', 'engine', 'registry', 'collector', 'console'] as const;
 
 /** All processes of one `up`, in config order. */
-export class Fleet {
-  readonly members: readonly Member[];
+export class ProcessFleet {
+  readonly members: readonly SupervisedProcess[];
   #ending = false;
 
-  constructor(specs: readonly ProcessSpec[], surroundings: MemberDependencies) {
-    this.members = specs.map((spec) => new Member(spec, surroundings));
+  constructor(specs: readonly ProcessSpec[], surroundings: SupervisedProcessDependencies) {
+    this.members = specs.map((spec) => new SupervisedProcess(spec, surroundings));
   }
 
-  get registry(): Member | undefined {
+  get registry(): SupervisedProcess | undefined {
     return this.#of('registry')[0];
   }
 
@@ -47,12 +47,12 @@ export class Fleet {
   }
 
   /** Resolves service and instance names to distinct processes. Throws `not_found` for an unknown name. */
-  named(names: readonly string[]): Member[] {
+  named(names: readonly string[]): SupervisedProcess[] {
     const found = names.flatMap((name) => {
       const meant = this.members.filter(({ spec }) => spec.instance === name || spec.service === name);
       if (meant.length > 0) return meant;
       const known = this.members.flatMap(({ spec }) => [spec.service, spec.instance]);
-      const text = `There is no service or instance ${name}.${suggestion(name, known)}`;
+      const text = `There is no service or instance ${name}.${suggestName(name, known)}`;
       throw new HoldfastError('not_found', text);
     });
     return [...new Set(found)];
@@ -118,7 +118,7 @@ export class Fleet {
     if (!this.#ending) for (const member of this.#of(...roles)) member.send('start');
   }
 
-  #of(...roles: ProcessSpec['role'][]): Member[] {
+  #of(...roles: ProcessSpec['role'][]): SupervisedProcess[] {
     return this.members.filter(({ spec }) => roles.includes(spec.role));
   }
 
@@ -133,14 +133,14 @@ export class Fleet {
 }
 
 /** Waits until each process is ready, or an operator has stopped or paused it. */
-async function settled(members: readonly Member[], waitMs: number): Promise<boolean> {
+async function settled(members: readonly SupervisedProcess[], waitMs: number): Promise<boolean> {
   const isCalm = ({ state }: SupervisorView): boolean => ['ready', 'paused', 'stopped'].includes(state);
   const calm = await Promise.all(members.map((member) => member.until(isCalm, Math.max(0, waitMs))));
   return calm.every(Boolean);
 }
 
 /** Waits until each process has stopped, and all of its output has arrived. */
-async function stopped(members: readonly Member[], waitMs: number): Promise<void> {
+async function stopped(members: readonly SupervisedProcess[], waitMs: number): Promise<void> {
   await Promise.all(members.map((member) => member.until(({ state }) => state === 'stopped', waitMs)));
   await Promise.all(members.map(({ quiet }) => quiet));
 }

@@ -51,7 +51,7 @@ done
 for pid in $left; do kill -s KILL -- "-$pid" 2>/dev/null; done
 `;
 
-export class Guard {
+export class OrphanWatchdog {
   readonly #pids = new Set<number>();
   #shell: ChildProcess | undefined;
   #started = 0;

@@ -1,23 +1,23 @@
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { defineService, type RunningService, startService } from '../../../application/service/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
-import { Injector } from './injector.ts';
-import type { Member } from './member.ts';
+import { FaultInjector } from './injector.ts';
+import type { SupervisedProcess } from './member.ts';
 
 const key = 'a-key-of-the-cluster';
 const hosts = [nodeHost({ faultsAllowed: true }), nodeHost({ faultsAllowed: true })] as const;
 let services: RunningService[];
-let members: Member[];
-let injector: Injector;
+let members: SupervisedProcess[];
+let injector: FaultInjector;
 
 beforeEach(async () => {
   const env = { HOLDFAST_REGISTRY: 'none', CLUSTER_KEY: key, HOLDFAST_FAULTS: 'on', LOG_LEVEL: 'silent' };
   const definition = defineService({ name: 'service', http: () => {} });
   services = await Promise.all(hosts.map((host) => startService(definition, { host, env })));
   members = services.map(({ port }, index) => {
-    return { spec: { instance: `service-${index + 1}`, port }, view: { pid: 1 } } as Member;
+    return { spec: { instance: `service-${index + 1}`, port }, view: { pid: 1 } } as SupervisedProcess;
   });
-  injector = new Injector(key);
+  injector = new FaultInjector(key);
 });
 afterEach(async () => {
   for (const { faults } of hosts) faults.healAll();

@@ -25,7 +25,7 @@ export interface LaunchExtras {
  * Spawns a process in its own session, so that Ctrl-C and SIGHUP reach only `up`, which stops the others in
  * order. The process detects the death of `up` through its IPC channel.
  */
-export function launch(
+export function launchProcess(
   spec: ProcessSpec,
   settings: LaunchSettings,
   extras: readonly LaunchExtras[] = [],

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { describeError } from '../../../foundation/std/index.ts';
-import type { Output } from '../../terminal/output.ts';
+import type { TerminalOutput } from '../../terminal/output.ts';
 import { LogFile } from './log-file.ts';
 import { type LogSubject, SupervisorLogExporter, supervisorLogName } from './own-logs.ts';
 
@@ -8,17 +8,17 @@ import { type LogSubject, SupervisorLogExporter, supervisorLogName } from './own
 const paints = ['36', '33', '35', '32', '34', '96', '93', '95', '92', '94'];
 
 /** Writes the output of all processes to the terminal, prefixed by name, and to one file per process. */
-export class Log {
+export class CombinedProcessLog {
   readonly ownLogs = new SupervisorLogExporter();
-  readonly #output: Output;
+  readonly #output: TerminalOutput;
   readonly #files = new Map<string, LogFile>();
   readonly #prefixes: ReadonlyMap<string, string>;
   readonly #folder: string;
 
-  constructor(output: Output, folder: string, names: readonly string[]) {
+  constructor(output: TerminalOutput, folder: string, names: readonly string[]) {
     this.#output = output;
     this.#folder = folder;
-    this.#prefixes = prefixesOf(output, [supervisorLogName, ...names]);
+    this.#prefixes = logPrefixesOf(output, [supervisorLogName, ...names]);
   }
 
   /** The file gets `lines`, and the terminal those that are `shown`. */
@@ -55,7 +55,7 @@ export class Log {
 }
 
 /** `echo-a-1 | `, as wide as the longest name, each in its own colour. */
-export function prefixesOf(output: Output, names: readonly string[]): Map<string, string> {
+export function logPrefixesOf(output: TerminalOutput, names: readonly string[]): Map<string, string> {
   const width = Math.max(...names.map((name) => name.length));
   let next = 0;
   return new Map(

@@ -5,20 +5,20 @@ import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
 import { CrashOutput } from '../core/crash-output.ts';
 import {
-  type Command,
   type StatusReport,
   Supervisor,
+  type SupervisorCommand,
   type SupervisorEffect,
   type SupervisorEvent,
   type SupervisorReport,
   type SupervisorView,
 } from '../core/supervisor.ts';
-import type { Guard } from './guard.ts';
+import type { OrphanWatchdog } from './guard.ts';
 import { LineSplitter } from './lines.ts';
 
 /** What a supervised process needs from the `up` that runs it. */
-export interface MemberDependencies {
-  readonly guard: Guard;
+export interface SupervisedProcessDependencies {
+  readonly guard: OrphanWatchdog;
   launch(spec: ProcessSpec): ChildProcess;
   /** Receives the lines of its output, in order. */
   onOutput(spec: ProcessSpec, lines: readonly string[]): void;
@@ -28,9 +28,9 @@ export interface MemberDependencies {
 }
 
 /** Drives one supervised process by executing the effects of its core. */
-export class Member {
+export class SupervisedProcess {
   readonly spec: ProcessSpec;
-  readonly #surroundings: MemberDependencies;
+  readonly #surroundings: SupervisedProcessDependencies;
   readonly #core = new Supervisor();
   readonly #step: (event: SupervisorEvent) => void;
   readonly #watchers = new Set<() => void>();
@@ -43,7 +43,7 @@ export class Member {
   #outputEnded: Promise<void> = Promise.resolve();
   #reported: Promise<void> = Promise.resolve();
 
-  constructor(spec: ProcessSpec, surroundings: MemberDependencies) {
+  constructor(spec: ProcessSpec, surroundings: SupervisedProcessDependencies) {
     this.spec = spec;
     this.#surroundings = surroundings;
     this.#step = drive(this.#core, (effect) => this.#run(effect));
@@ -68,7 +68,7 @@ export class Member {
     this.#isRetired = true;
   }
 
-  send(command: Command): void {
+  send(command: SupervisorCommand): void {
     if (this.#isRetired && (command === 'start' || command === 'restart')) return;
     this.#handle({ kind: command, atMs: performance.now() });
   }

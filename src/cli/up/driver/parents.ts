@@ -1,5 +1,5 @@
 import { limits } from '../../limits.ts';
-import { commandLineOf, processInfoOf, runs } from './processes.ts';
+import { commandLineOf, isProcessRunning, processInfoOf } from './processes.ts';
 
 /**
  * Calls `lost` once when npm or its shell exits. `npm start` runs `up` below both; killing npm leaves the
@@ -12,7 +12,7 @@ export function watchParents(env: NodeJS.ProcessEnv, lost: () => void): () => vo
   const timer = setInterval(() => {
     const direct = watched[0];
     const orphaned = process.platform !== 'win32' && process.ppid !== direct?.pid;
-    if (!orphaned && watched.every(({ pid, startTicks }) => runs(pid, startTicks))) return;
+    if (!orphaned && watched.every(({ pid, startTicks }) => isProcessRunning(pid, startTicks))) return;
     clearInterval(timer);
     lost();
   }, limits.parentPollMs);

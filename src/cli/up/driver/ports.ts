@@ -2,9 +2,9 @@ import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
-import { failure } from '../../invocation.ts';
+import { commandError } from '../../invocation.ts';
 import { limits } from '../../limits.ts';
-import { safeLine } from '../../terminal/safe-line.ts';
+import { sanitizeLine } from '../../terminal/safe-line.ts';
 import { portOwner } from './processes.ts';
 
 export interface WantedPort {
@@ -39,7 +39,7 @@ export async function assignPorts<Wanted extends WantedPort>(
     if (failed.length === 0) return tried.map(({ spec, port }) => ({ ...spec, port }));
     if (failed.some(({ code }) => code !== 'EADDRINUSE') || performance.now() >= endMs) {
       const lines = await Promise.all(failed.map((attempt) => describe(attempt, config)));
-      throw failure(lines.join('\n'));
+      throw commandError(lines.join('\n'));
     }
     await setTimeout(limits.portPollMs);
   }
@@ -101,6 +101,6 @@ async function describe({ spec, port, code }: Attempt<WantedPort>, config?: stri
 
 /** Shortens a command line to one line, since an argument may contain line breaks. */
 function shorten(text: string): string {
-  const line = safeLine(text, false);
+  const line = sanitizeLine(text, false);
   return line.length > 120 ? `${line.slice(0, 117)}...` : line;
 }

@@ -2,7 +2,7 @@ import { linkSync, readFileSync, renameSync, rmSync, unlinkSync, writeFileSync }
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { limits } from '../../limits.ts';
-import { runs } from './processes.ts';
+import { isProcessRunning } from './processes.ts';
 
 /**
  * `up.json` records which `up` owns a data folder, and how to reach it. It is created exclusively, so only
@@ -40,7 +40,7 @@ export function readRunFile(folder: string): RunFile {
 }
 
 export function isAlive({ pid, startTicks }: RunRecord): boolean {
-  return runs(pid, startTicks);
+  return isProcessRunning(pid, startTicks);
 }
 
 /**

@@ -31,7 +31,7 @@ export function onStopSignals(
 }
 
 /** Runs `work` with a signal that the first Ctrl-C aborts. A second one ends the process. */
-export async function interruptible<T>(
+export async function runInterruptibly<T>(
   env: NodeJS.ProcessEnv,
   work: (interrupted: AbortSignal) => Promise<T>,
 ): Promise<T> {

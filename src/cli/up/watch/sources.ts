@@ -6,7 +6,7 @@ import type { GatewayConfig, ProcessSpec } from '../../../operations/topology/in
 import { limits } from '../../limits.ts';
 
 /** The files that a service consists of, and why they cannot run, if they cannot. */
-export interface Sources {
+export interface ServiceSources {
   readonly files: readonly string[];
   readonly error: string | undefined;
 }
@@ -25,11 +25,11 @@ const syntaxChecks: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Finds and checks a service's files. Of a `command` service only the `changed` ones are checked. */
-export async function inspect(
+export async function checkServiceSources(
   { main, program }: ProcessSpec,
   folder: string,
   changed: ReadonlySet<string>,
-): Promise<Sources> {
+): Promise<ServiceSources> {
   if (program?.command === undefined)
     return importedFiles(resolve(folder, program?.module ?? fileURLToPath(main)));
   const files = commandFiles(program.command, program.watch, folder);
@@ -42,7 +42,7 @@ export async function inspect(
 }
 
 /** Finds and checks the files that a module imports, and the module itself. */
-export async function importedFiles(file: string): Promise<Sources> {
+export async function importedFiles(file: string): Promise<ServiceSources> {
   const { message = [], error } = await run([process.execPath, link, file]);
   return { files: message as readonly string[], error };
 }

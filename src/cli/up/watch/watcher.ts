@@ -3,12 +3,12 @@ import { basename, dirname, join } from 'node:path';
 import { describeError, must } from '../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
 import { displayPath } from '../../workspace.ts';
-import { actOnAll } from '../driver/act.ts';
-import type { Fleet } from '../driver/fleet.ts';
-import type { Member } from '../driver/member.ts';
+import { applyActionToAll } from '../driver/act.ts';
+import type { ProcessFleet } from '../driver/fleet.ts';
+import type { SupervisedProcess } from '../driver/member.ts';
 import type { UpOptions } from '../options.ts';
 import type { RoutesFile } from './routes-file.ts';
-import { importedFiles, inspect, loadGateway, type Sources } from './sources.ts';
+import { checkServiceSources, importedFiles, loadGateway, type ServiceSources } from './sources.ts';
 
 export interface WatchOptions extends Pick<UpOptions, 'configFile' | 'systems'> {
   readonly routes: RoutesFile | undefined;
@@ -23,13 +23,13 @@ const isModule = (file: string): boolean => /\.[cm]?[jt]sx?$/.test(file);
  * files fail their check is not restarted, so its old instances keep serving. The gateway's routes follow
  * the config and the contracts that it imports.
  */
-export class Watcher {
-  readonly #fleet: Fleet;
+export class SourceWatcher {
+  readonly #fleet: ProcessFleet;
   readonly #options: WatchOptions;
-  #config: Sources = { files: [], error: undefined };
+  #config: ServiceSources = { files: [], error: undefined };
   readonly #folder: string;
-  readonly #services: ReadonlyMap<string, readonly Member[]>;
-  readonly #sources = new Map<string, Sources>();
+  readonly #services: ReadonlyMap<string, readonly SupervisedProcess[]>;
+  readonly #sources = new Map<string, ServiceSources>();
   /** Folders are watched, because editors replace a file on save, which ends a watch on the file itself. */
   readonly #watches = new Map<string, FSWatcher>();
   #changed = new Set<string>();
@@ -37,7 +37,7 @@ export class Watcher {
   /** Changes are handled one batch after the other. */
   #work: Promise<void> = Promise.resolve();
 
-  constructor(fleet: Fleet, options: WatchOptions) {
+  constructor(fleet: ProcessFleet, options: WatchOptions) {
     this.#options = options;
     this.#fleet = fleet;
     this.#folder = dirname(options.configFile);
@@ -65,9 +65,9 @@ export class Watcher {
     this.#work = this.#work.then(work).catch((error) => this.#say(`--watch: ${describeError(error)}`));
   }
 
-  async #inspect(service: string, changed: ReadonlySet<string>): Promise<Sources> {
+  async #inspect(service: string, changed: ReadonlySet<string>): Promise<ServiceSources> {
     const { spec } = must(this.#services.get(service)?.[0], 'an instance');
-    const { files, error } = await inspect(spec, this.#folder, changed);
+    const { files, error } = await checkServiceSources(spec, this.#folder, changed);
     // A failed check may not have reached all files.
     const earlier = error === undefined ? [] : (this.#sources.get(service)?.files ?? []);
     const sources = { files: [...new Set([...files, ...earlier])], error };
@@ -144,9 +144,11 @@ export class Watcher {
     this.#say(`${file} has changed: restarting ${service}.`);
     const members = (this.#services.get(service) ?? []).filter(({ view }) => view.state !== 'stopped');
     // Broken instances first, so that the last one that serves is never stopped before them.
-    const isReady = ({ view }: Member): number => Number(view.state === 'ready');
+    const isReady = ({ view }: SupervisedProcess): number => Number(view.state === 'ready');
     const ordered = members.toSorted((one, other) => isReady(one) - isReady(other));
-    const failed = (await actOnAll(ordered, 'restart', this.#fleet.registry)).filter(({ ok }) => !ok);
+    const failed = (await applyActionToAll(ordered, 'restart', this.#fleet.registry)).filter(
+      ({ ok }) => !ok,
+    );
     for (const { text } of failed) this.#say(text);
     if (failed.length === 0) this.#say(`${service} runs the new code.`);
   }

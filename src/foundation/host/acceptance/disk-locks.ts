@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import type { DiskLock } from '../disk.ts';
-import { ask, fail, list, succeed } from './disk-operations.ts';
+import { expectDiskFailure, expectDiskSuccess, listFolder, startDiskOperation } from './disk-operations.ts';
 import type { DiskStage } from './disk-stage.ts';
 
 export async function allowsOneHolder(stage: DiskStage): Promise<void> {
@@ -8,17 +8,19 @@ export async function allowsOneHolder(stage: DiskStage): Promise<void> {
   for (let round = 0; round < 3; round++) {
     const first = await take(stage, path);
     // Locking creates no other file, which would need disk space.
-    expect(await list(stage, stage.folder)).toEqual(['lock']);
-    await fail(stage, 'in-use', (done) => stage.disk.lock(path, done));
-    await fail(stage, 'in-use', (done) => stage.disk.lock(`${stage.folder}/./lock`, done));
+    expect(await listFolder(stage, stage.folder)).toEqual(['lock']);
+    await expectDiskFailure(stage, 'in-use', (done) => stage.disk.lock(path, done));
+    await expectDiskFailure(stage, 'in-use', (done) => stage.disk.lock(`${stage.folder}/./lock`, done));
     await release(stage, first);
-    expect(await list(stage, stage.folder)).toEqual(['lock']);
+    expect(await listFolder(stage, stage.folder)).toEqual(['lock']);
   }
 }
 
 export async function locksFilesIndependently(stage: DiskStage): Promise<void> {
-  const one = ask<DiskLock>(stage, (done) => stage.disk.lock(`${stage.folder}/one`, done));
-  const other = ask<DiskLock>(stage, (done) => stage.disk.lock(`${stage.folder}/other`, done));
+  const one = startDiskOperation<DiskLock>(stage, (done) => stage.disk.lock(`${stage.folder}/one`, done));
+  const other = startDiskOperation<DiskLock>(stage, (done) =>
+    stage.disk.lock(`${stage.folder}/other`, done),
+  );
   for (const each of [one, other]) {
     const outcome = await each.outcome();
     if (!outcome.ok) throw new Error(outcome.failure.message);
@@ -27,13 +29,13 @@ export async function locksFilesIndependently(stage: DiskStage): Promise<void> {
 }
 
 export async function failsInMissingFolder(stage: DiskStage): Promise<void> {
-  await fail(stage, 'not-found', (done) => stage.disk.lock(`${stage.folder}/none/lock`, done));
+  await expectDiskFailure(stage, 'not-found', (done) => stage.disk.lock(`${stage.folder}/none/lock`, done));
 }
 
 function take(stage: DiskStage, path: string): Promise<DiskLock> {
-  return succeed<DiskLock>(stage, (done) => stage.disk.lock(path, done));
+  return expectDiskSuccess<DiskLock>(stage, (done) => stage.disk.lock(path, done));
 }
 
 function release(stage: DiskStage, lock: DiskLock): Promise<void> {
-  return succeed<void>(stage, (done) => lock.release(done));
+  return expectDiskSuccess<void>(stage, (done) => lock.release(done));
 }

@@ -3,7 +3,7 @@ import type { DiskFailure, DiskFile, DiskOutcome, Done } from '../disk.ts';
 import type { DiskStage } from './disk-stage.ts';
 
 /** Starts an operation, and checks that it completes asynchronously and exactly once. */
-export function ask<T>(
+export function startDiskOperation<T>(
   stage: DiskStage,
   begin: (done: Done<T>) => void,
 ): { readonly outcome: () => Promise<DiskOutcome<T>> } {
@@ -23,42 +23,42 @@ export function ask<T>(
   };
 }
 
-export async function succeed<T>(stage: DiskStage, begin: (done: Done<T>) => void): Promise<T> {
-  const outcome = await ask(stage, begin).outcome();
+export async function expectDiskSuccess<T>(stage: DiskStage, begin: (done: Done<T>) => void): Promise<T> {
+  const outcome = await startDiskOperation(stage, begin).outcome();
   if (!outcome.ok) throw new Error(`${outcome.failure.kind}: ${outcome.failure.message}`);
   return outcome.value;
 }
 
-export async function fail<T>(
+export async function expectDiskFailure<T>(
   stage: DiskStage,
   kind: DiskFailure['kind'],
   begin: (done: Done<T>) => void,
 ): Promise<void> {
-  const outcome = await ask(stage, begin).outcome();
+  const outcome = await startDiskOperation(stage, begin).outcome();
   if (outcome.ok) throw new Error(`Succeeded, where ${kind} was expected.`);
   expect(outcome.failure.kind).toBe(kind);
   expect(outcome.failure.message).not.toBe('');
 }
 
-export function open(stage: DiskStage, path: string, create = true): Promise<DiskFile> {
-  return succeed<DiskFile>(stage, (done) => stage.disk.open(path, { create }, done));
+export function openFile(stage: DiskStage, path: string, create = true): Promise<DiskFile> {
+  return expectDiskSuccess<DiskFile>(stage, (done) => stage.disk.open(path, { create }, done));
 }
 
-export async function write(stage: DiskStage, path: string, text: string): Promise<void> {
-  const file = await open(stage, path);
-  await succeed<void>(stage, (done) => file.truncate(0, done));
-  await succeed<void>(stage, (done) => file.write(0, new TextEncoder().encode(text), done));
-  await succeed<void>(stage, (done) => file.close(done));
+export async function writeTextFile(stage: DiskStage, path: string, text: string): Promise<void> {
+  const file = await openFile(stage, path);
+  await expectDiskSuccess<void>(stage, (done) => file.truncate(0, done));
+  await expectDiskSuccess<void>(stage, (done) => file.write(0, new TextEncoder().encode(text), done));
+  await expectDiskSuccess<void>(stage, (done) => file.close(done));
 }
 
-export async function read(stage: DiskStage, path: string): Promise<string> {
-  const file = await open(stage, path, false);
-  const bytes = await succeed<Uint8Array>(stage, (done) => file.read(0, 1_000_000, done));
-  await succeed<void>(stage, (done) => file.close(done));
+export async function readTextFile(stage: DiskStage, path: string): Promise<string> {
+  const file = await openFile(stage, path, false);
+  const bytes = await expectDiskSuccess<Uint8Array>(stage, (done) => file.read(0, 1_000_000, done));
+  await expectDiskSuccess<void>(stage, (done) => file.close(done));
   return new TextDecoder().decode(bytes);
 }
 
-export async function list(stage: DiskStage, path: string): Promise<string[]> {
-  const names = await succeed<readonly string[]>(stage, (done) => stage.disk.list(path, done));
+export async function listFolder(stage: DiskStage, path: string): Promise<string[]> {
+  const names = await expectDiskSuccess<readonly string[]>(stage, (done) => stage.disk.list(path, done));
   return [...names].sort();
 }

@@ -1,11 +1,19 @@
 import { expect } from 'vitest';
-import { connect, connected, expectEqualBytes, finish, listen, pattern, writeAll } from './network-pair.ts';
+import {
+  closePair,
+  connect,
+  connectedPair,
+  expectEqualBytes,
+  listen,
+  patternBytes,
+  writeAll,
+} from './network-pair.ts';
 import type { NetworkStage } from './network-stage.ts';
-import type { Transcript } from './transcript.ts';
+import type { ConnectionRecorder } from './transcript.ts';
 
 export async function endSendsTheQueue(stage: NetworkStage): Promise<void> {
-  const pair = await connected(stage);
-  const bytes = pattern(3_000_000, 1);
+  const pair = await connectedPair(stage);
+  const bytes = patternBytes(3_000_000, 1);
   for (let index = 0; index < bytes.byteLength; index += 500_000) {
     pair.client.do((connection) => connection.write(bytes.subarray(index, index + 500_000)));
   }
@@ -13,15 +21,15 @@ export async function endSendsTheQueue(stage: NetworkStage): Promise<void> {
   await stage.until(() => pair.server.has('ended'), 'the end has come');
   expectEqualBytes(pair.server.bytes(), bytes);
   expect(pair.server.events.at(-1)).toBe('ended');
-  await finish(stage, pair);
+  await closePair(stage, pair);
 }
 
 export async function halfClose(stage: NetworkStage): Promise<void> {
-  const pair = await connected(stage);
+  const pair = await connectedPair(stage);
   const { client, server } = pair;
   client.do((connection) => connection.end());
   await stage.until(() => server.has('ended'), 'the end has come');
-  const bytes = pattern(200_000, 2);
+  const bytes = patternBytes(200_000, 2);
   writeAll(server, bytes, { pieceBytes: 1000, end: false });
   await stage.until(() => client.receivedBytes === bytes.byteLength, 'the response has arrived');
   expectEqualBytes(client.bytes(), bytes);
@@ -34,7 +42,7 @@ export async function halfClose(stage: NetworkStage): Promise<void> {
 }
 
 export async function closesWhenBothEnd(stage: NetworkStage): Promise<void> {
-  const pair = await connected(stage);
+  const pair = await connectedPair(stage);
   // Both sides end at the same time, and each does so twice.
   for (const end of [pair.client, pair.server, pair.client, pair.server]) {
     end.do((connection) => connection.end());
@@ -54,22 +62,22 @@ export async function closesWhenBothEnd(stage: NetworkStage): Promise<void> {
 }
 
 export async function rejectsWritesAfterEnd(stage: NetworkStage): Promise<void> {
-  const pair = await connected(stage);
+  const pair = await connectedPair(stage);
   const { client, server } = pair;
   client.do((connection) => connection.write(new Uint8Array([1])));
   client.do((connection) => connection.end());
   expect(client.do((connection) => connection.write(new Uint8Array([2])))).toBe(false);
   await stage.until(() => server.has('ended'), 'the end has come');
   expectEqualBytes(server.bytes(), new Uint8Array([1]));
-  await finish(stage, pair);
+  await closePair(stage, pair);
   expect(client.has('drained')).toBe(false);
 }
 
 export async function closesOnDestroy(stage: NetworkStage): Promise<void> {
-  const pair = await connected(stage);
+  const pair = await connectedPair(stage);
   const { client, server } = pair;
-  server.do((connection) => connection.write(pattern(100_000, 3)));
-  client.do((connection) => connection.write(pattern(100_000, 3)));
+  server.do((connection) => connection.write(patternBytes(100_000, 3)));
+  client.do((connection) => connection.write(patternBytes(100_000, 3)));
   client.do((connection) => connection.destroy());
   client.do((connection) => connection.destroy());
   expect(client.do((connection) => connection.write(new Uint8Array(1)))).toBe(false);
@@ -84,7 +92,7 @@ export async function closesOnDestroy(stage: NetworkStage): Promise<void> {
 
 export async function resetsThePeer(stage: NetworkStage): Promise<void> {
   // An idle peer notices the closed connection without writing a byte.
-  const pair = await connected(stage);
+  const pair = await connectedPair(stage);
   pair.server.do((connection) => connection.destroy());
   await stage.until(() => pair.client.closes && pair.server.closes, 'both are closed');
   expect(pair.client.events).toEqual(['opened', 'closed']);
@@ -101,9 +109,9 @@ export async function destroysInsideHandlers(stage: NetworkStage): Promise<void>
   expect(early.events).toEqual(['opened', 'closed']);
   atOpening.listener.close();
 
-  const pair = await connected(stage);
+  const pair = await connectedPair(stage);
   pair.server.on.received = () => pair.server.do((connection) => connection.destroy());
-  pair.client.do((connection) => connection.write(pattern(500_000, 4)));
+  pair.client.do((connection) => connection.write(patternBytes(500_000, 4)));
   await stage.until(() => pair.client.closes && pair.server.closes, 'both are closed');
   expect(pair.server.chunks.length).toBe(1);
   expect(pair.server.failure).toBeUndefined();
@@ -119,8 +127,8 @@ export async function destroysInsideHandlers(stage: NetworkStage): Promise<void>
 }
 
 export async function deliversPrefixOnBreak(stage: NetworkStage): Promise<void> {
-  const pair = await connected(stage);
-  const bytes = pattern(8_000_000, 5);
+  const pair = await connectedPair(stage);
+  const bytes = patternBytes(8_000_000, 5);
   pair.server.on.received = () => {
     if (pair.server.receivedBytes > 1_000_000) pair.client.do((connection) => connection.destroy());
   };
@@ -140,17 +148,17 @@ export async function leavesOtherConnectionsIntact(stage: NetworkStage): Promise
   const ends = [connect(stage, listener.address), connect(stage, listener.address)] as const;
   await stage.until(() => accepted.length === 2, 'both stand');
   ends[0].do((connection) => connection.destroy());
-  ends[1].do((connection) => connection.write(pattern(70_000, 6)));
+  ends[1].do((connection) => connection.write(patternBytes(70_000, 6)));
   await stage.until(() => accepted.some((end) => end.receivedBytes === 70_000), 'the other goes on');
-  const other = accepted.find((end) => end.receivedBytes > 0) as Transcript;
-  await finish(stage, { client: ends[1], server: other, listener });
+  const other = accepted.find((end) => end.receivedBytes > 0) as ConnectionRecorder;
+  await closePair(stage, { client: ends[1], server: other, listener });
   await stage.until(() => accepted.every((end) => end.closes), 'all are closed');
 }
 
 /** Waits long enough for anything still in flight to arrive. */
 async function anotherRoundTrip(stage: NetworkStage): Promise<void> {
-  const pair = await connected(stage);
+  const pair = await connectedPair(stage);
   pair.server.do((connection) => connection.write(new Uint8Array([1])));
   await stage.until(() => pair.client.receivedBytes === 1, 'a byte has come');
-  await finish(stage, pair);
+  await closePair(stage, pair);
 }

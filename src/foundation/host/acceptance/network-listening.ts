@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
 import type { NetworkFailure } from '../network.ts';
-import { connect, connected, finish, listen } from './network-pair.ts';
+import { closePair, connect, connectedPair, listen } from './network-pair.ts';
 import type { NetworkStage } from './network-stage.ts';
-import type { Transcript } from './transcript.ts';
+import type { ConnectionRecorder } from './transcript.ts';
 
 export async function takesFreePorts(stage: NetworkStage): Promise<void> {
   const first = await listen(stage);
@@ -37,7 +37,7 @@ export async function failsWhenPortIsTaken(stage: NetworkStage): Promise<void> {
 }
 
 export async function freesItsPort(stage: NetworkStage): Promise<void> {
-  const pair = await connected(stage);
+  const pair = await connectedPair(stage);
   const { port } = pair.listener.address;
   let free = false;
   pair.listener.close(() => {
@@ -54,7 +54,7 @@ export async function freesItsPort(stage: NetworkStage): Promise<void> {
   // The existing connection still works.
   pair.client.do((connection) => connection.write(new Uint8Array([1, 2, 3])));
   await stage.until(() => pair.server.receivedBytes === 3, 'the old connection goes on');
-  await finish(stage, pair);
+  await closePair(stage, pair);
 }
 
 export async function closesTwice(stage: NetworkStage): Promise<void> {
@@ -66,7 +66,7 @@ export async function closesTwice(stage: NetworkStage): Promise<void> {
 }
 
 export async function reportsRemoteAddress(stage: NetworkStage): Promise<void> {
-  const pair = await connected(stage);
+  const pair = await connectedPair(stage);
   expect(pair.client.do((connection) => connection.remote)).toEqual({
     host: stage.host,
     port: pair.listener.address.port,
@@ -74,12 +74,12 @@ export async function reportsRemoteAddress(stage: NetworkStage): Promise<void> {
   const remote = pair.server.do((connection) => connection.remote);
   expect(remote.host).not.toBe('');
   expect(remote.port).toBeGreaterThan(0);
-  await finish(stage, pair);
+  await closePair(stage, pair);
 }
 
 export async function acceptsManyConnections(stage: NetworkStage): Promise<void> {
   const { listener, accepted } = await listen(stage);
-  const clients: Transcript[] = [];
+  const clients: ConnectionRecorder[] = [];
   for (let index = 0; index < 40; index++) {
     const client = connect(stage, listener.address);
     client.do((connection) => connection.write(new Uint8Array([index])));
@@ -99,11 +99,11 @@ export async function acceptsManyConnections(stage: NetworkStage): Promise<void>
 }
 
 export async function opensAsynchronously(stage: NetworkStage): Promise<void> {
-  // `Transcript` fails the test if a handler is called before `connect` returns.
-  const pair = await connected(stage);
+  // `ConnectionRecorder` fails the test if a handler is called before `connect` returns.
+  const pair = await connectedPair(stage);
   expect(pair.client.events).toEqual(['opened']);
   expect(pair.server.events).toEqual([]);
-  await finish(stage, pair);
+  await closePair(stage, pair);
 }
 
 export async function refusesWithoutListener(stage: NetworkStage): Promise<void> {

@@ -1,20 +1,20 @@
 import { expect } from 'vitest';
 import type { Address, Listener } from '../network.ts';
 import type { NetworkStage } from './network-stage.ts';
-import { Transcript } from './transcript.ts';
+import { ConnectionRecorder } from './transcript.ts';
 
 /** Listens; `accepted` gathers the server's end of each connection. */
 export async function listen(
   stage: NetworkStage,
-  options: { readonly port?: number; readonly onAccept?: (end: Transcript) => void } = {},
-): Promise<{ readonly listener: Listener; readonly accepted: Transcript[] }> {
-  const accepted: Transcript[] = [];
+  options: { readonly port?: number; readonly onAccept?: (end: ConnectionRecorder) => void } = {},
+): Promise<{ readonly listener: Listener; readonly accepted: ConnectionRecorder[] }> {
+  const accepted: ConnectionRecorder[] = [];
   let listener: Listener | undefined;
   let returned = false;
   stage.server.listen(
     { host: stage.host, port: options.port ?? 0 },
     (connection) => {
-      const end = new Transcript({ accepted: true });
+      const end = new ConnectionRecorder({ accepted: true });
       end.connection = connection;
       accepted.push(end);
       end.call(() => options.onAccept?.(end));
@@ -32,28 +32,34 @@ export async function listen(
   return { listener: listener as unknown as Listener, accepted };
 }
 
-export function connect(stage: NetworkStage, address: Address): Transcript {
-  const end = new Transcript({ accepted: false });
+export function connect(stage: NetworkStage, address: Address): ConnectionRecorder {
+  const end = new ConnectionRecorder({ accepted: false });
   end.connection = end.call(() => stage.client.connect(address, end));
   return end;
 }
 
-export interface Pair {
-  readonly client: Transcript;
-  readonly server: Transcript;
+export interface ConnectionPair {
+  readonly client: ConnectionRecorder;
+  readonly server: ConnectionRecorder;
   readonly listener: Listener;
 }
 
 /** Returns a connection that is established on both sides. */
-export async function connected(stage: NetworkStage, onAccept?: (end: Transcript) => void): Promise<Pair> {
+export async function connectedPair(
+  stage: NetworkStage,
+  onAccept?: (end: ConnectionRecorder) => void,
+): Promise<ConnectionPair> {
   const { listener, accepted } = await listen(stage, onAccept === undefined ? {} : { onAccept });
   const client = connect(stage, listener.address);
   await stage.until(() => client.has('opened') && accepted.length > 0, 'the connection stands');
-  return { client, server: accepted[0] as Transcript, listener };
+  return { client, server: accepted[0] as ConnectionRecorder, listener };
 }
 
 /** Ends both sides and waits until they are closed. */
-export async function finish(stage: NetworkStage, { client, server, listener }: Pair): Promise<void> {
+export async function closePair(
+  stage: NetworkStage,
+  { client, server, listener }: ConnectionPair,
+): Promise<void> {
   client.do((connection) => connection.end());
   server.do((connection) => connection.end());
   await stage.until(() => client.closes && server.closes, 'both sides are closed');
@@ -61,7 +67,7 @@ export async function finish(stage: NetworkStage, { client, server, listener }: 
 }
 
 /** Returns bytes whose values depend on their position in the stream. */
-export function pattern(length: number, salt: number): Uint8Array {
+export function patternBytes(length: number, salt: number): Uint8Array {
   const bytes = new Uint8Array(length);
   let state = salt + 1;
   for (let index = 0; index < length; index++) {
@@ -73,7 +79,7 @@ export function pattern(length: number, salt: number): Uint8Array {
 
 /** Writes all of `bytes` in pieces, waiting for `drained` when necessary, and optionally ends the stream. */
 export function writeAll(
-  end: Transcript,
+  end: ConnectionRecorder,
   bytes: Uint8Array,
   options: { readonly pieceBytes: number; readonly end: boolean },
 ): void {

@@ -5,7 +5,7 @@ import type { Connection, ConnectionHandlers, NetworkFailure } from '../network.
  * Connection handlers that record events and check the port's contract: the order of the calls, `closed` once
  * and last, and no callback inside a call.
  */
-export class Transcript implements ConnectionHandlers {
+export class ConnectionRecorder implements ConnectionHandlers {
   /** The events in order. Consecutive `received` events are recorded as one. */
   readonly events: string[] = [];
   readonly chunks: Uint8Array[] = [];

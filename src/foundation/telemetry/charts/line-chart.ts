@@ -1,12 +1,21 @@
 import { formatNumber, tickStep } from './scale.ts';
-import { legend, line, mark, styleOf } from './series.ts';
-import { type Box, gridLine, marginLeft, type Picture, round, svgDocument, text, width } from './svg.ts';
+import { drawLegend, drawSeriesLine, drawSeriesMarker, seriesStyleOf } from './series.ts';
+import {
+  chartWidth,
+  gridLine,
+  marginLeft,
+  type PlotArea,
+  roundCoordinate,
+  type SvgDescription,
+  svgDocument,
+  svgText,
+} from './svg.ts';
 
 /**
  * Line charts as SVG: rows of panels, with one panel per varied parameter. Positions on the x axis are evenly
  * spaced, whatever their values. @internal
  */
-export interface LineChart extends Picture {
+export interface LineChart extends SvgDescription {
   readonly rows: readonly ChartRow[];
 }
 
@@ -52,20 +61,20 @@ export function drawLineChart({ title, description, rows }: LineChart): string {
 
 function drawRow({ yLabel, series, hasOneScale, panels }: ChartRow, top: number, above: number): string[] {
   const gaps = (panels.length - 1) * margin.between;
-  const panelWidth = (width - margin.left - margin.right - gaps) / panels.length;
+  const panelWidth = (chartWidth - margin.left - margin.right - gaps) / panels.length;
   const maxOf = ({ values }: ChartPanel): number => Math.max(0, ...values.flat().filter(Number.isFinite));
   const most = Math.max(...panels.map(maxOf));
-  const { lines } = legend(yLabel, series, top, { hasMarks: true });
+  const { lines } = drawLegend(yLabel, series, top, { hasMarks: true });
   for (const [index, panel] of panels.entries()) {
     const left = margin.left + index * (panelWidth + margin.between);
     const box = { left, top: top + margin.legend + above, width: panelWidth, height: panelHeight };
-    if (panel.title !== undefined) lines.push(text(left, box.top - 9, panel.title, 'font-size="12"'));
+    if (panel.title !== undefined) lines.push(svgText(left, box.top - 9, panel.title, 'font-size="12"'));
     lines.push(...drawPanel(panel, box, hasOneScale ? most : maxOf(panel)));
   }
   return lines;
 }
 
-function drawPanel({ xLabel, places, values }: ChartPanel, box: Box, most: number): string[] {
+function drawPanel({ xLabel, places, values }: ChartPanel, box: PlotArea, most: number): string[] {
   const step = tickStep(most);
   // Room above the highest point for its label.
   const end = Math.max(1, Math.ceil((most * 1.12) / step)) * step;
@@ -74,18 +83,23 @@ function drawPanel({ xLabel, places, values }: ChartPanel, box: Box, most: numbe
   const yOf = (value: number): number => bottom - (box.height * value) / end;
   const lines: string[] = [];
   for (let tick = 0; tick <= Math.round(end / step); tick++) {
-    lines.push(...gridLine(box, round(yOf(tick * step)), formatNumber(tick * step), tick === 0));
+    lines.push(...gridLine(box, roundCoordinate(yOf(tick * step)), formatNumber(tick * step), tick === 0));
   }
   for (const [place, label] of places.entries()) {
-    lines.push(text(xOf(place), bottom + 16, label, 'text-anchor="middle"'));
+    lines.push(svgText(xOf(place), bottom + 16, label, 'text-anchor="middle"'));
   }
-  lines.push(text(box.left + box.width / 2, bottom + 34, xLabel, 'text-anchor="middle"'));
+  lines.push(svgText(box.left + box.width / 2, bottom + 34, xLabel, 'text-anchor="middle"'));
   for (const [index, all] of values.entries()) {
     const points = [...all.entries()].filter(([, value]) => Number.isFinite(value));
     lines.push(
-      line(index, points.map(([place, value]) => `${round(xOf(place))},${round(yOf(value))}`).join(' ')),
+      drawSeriesLine(
+        index,
+        points
+          .map(([place, value]) => `${roundCoordinate(xOf(place))},${roundCoordinate(yOf(value))}`)
+          .join(' '),
+      ),
     );
-    lines.push(...points.map(([place, value]) => mark(index, xOf(place), yOf(value))));
+    lines.push(...points.map(([place, value]) => drawSeriesMarker(index, xOf(place), yOf(value))));
   }
   for (const place of places.keys()) lines.push(...pointLabels(values, place, xOf(place), yOf));
   return lines;
@@ -120,7 +134,7 @@ function pointLabels(
   const halo = 'text-anchor="middle" paint-order="stroke" stroke="#ffffff" stroke-width="3"';
   return stacks.flatMap(({ y, labels }) =>
     labels.map((label, step) =>
-      text(x, y - labelGap - step * labelHeight, label.written, halo, styleOf(label.index).color),
+      svgText(x, y - labelGap - step * labelHeight, label.written, halo, seriesStyleOf(label.index).color),
     ),
   );
 }

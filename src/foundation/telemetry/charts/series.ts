@@ -1,4 +1,4 @@
-import { marginLeft, round, text } from './svg.ts';
+import { marginLeft, roundCoordinate, svgText } from './svg.ts';
 
 /**
  * Series differ by colour, dash and marker. The colours are from Okabe and Ito's colour-blind-safe palette.
@@ -10,43 +10,43 @@ const styles = [
   { color: '#9b3f7c', dash: '9 3 2 3' },
 ] as const;
 
-export const styleOf = (series: number) => styles[series % styles.length] ?? styles[0];
+export const seriesStyleOf = (series: number) => styles[series % styles.length] ?? styles[0];
 
 function strokeOf(series: number): string {
-  const { color, dash } = styleOf(series);
+  const { color, dash } = seriesStyleOf(series);
   return `stroke="${color}" stroke-width="2" stroke-dasharray="${dash}"`;
 }
 
 /** `points` as `x,y x,y`. */
-export function line(series: number, points: string): string {
+export function drawSeriesLine(series: number, points: string): string {
   return `<polyline points="${points}" fill="none" stroke-linecap="round" ${strokeOf(series)}/>`;
 }
 
-export function mark(series: number, x: number, y: number): string {
-  const left = round(x);
-  const top = round(y);
-  const { color } = styleOf(series);
+export function drawSeriesMarker(series: number, x: number, y: number): string {
+  const left = roundCoordinate(x);
+  const top = roundCoordinate(y);
+  const { color } = seriesStyleOf(series);
   if (series % 2 === 0) return `<circle cx="${left}" cy="${top}" r="3.5" fill="${color}"/>`;
-  return `<path d="M${left} ${round(y - 4.5)}l4.5 4.5l-4.5 4.5l-4.5 -4.5z" fill="${color}"/>`;
+  return `<path d="M${left} ${roundCoordinate(y - 4.5)}l4.5 4.5l-4.5 4.5l-4.5 -4.5z" fill="${color}"/>`;
 }
 
 /**
  * Draws the label of the y axis and the series names on one line, with markers if the lines have them.
  * `right` is the x position at which further content may start.
  */
-export function legend(
+export function drawLegend(
   yLabel: string,
   names: readonly string[],
   top: number,
   options: { hasMarks: boolean },
 ) {
-  const lines = [text(marginLeft, top + 12, yLabel, 'font-weight="600"')];
+  const lines = [svgText(marginLeft, top + 12, yLabel, 'font-weight="600"')];
   let left = marginLeft + 24 + yLabel.length * 6.4;
   for (const [index, name] of names.entries()) {
     lines.push(
-      `<path d="M${round(left)} ${top + 8}h26" ${strokeOf(index)}/>`,
-      ...(options.hasMarks ? [mark(index, left + 13, top + 8)] : []),
-      text(left + 32, top + 12, name),
+      `<path d="M${roundCoordinate(left)} ${top + 8}h26" ${strokeOf(index)}/>`,
+      ...(options.hasMarks ? [drawSeriesMarker(index, left + 13, top + 8)] : []),
+      svgText(left + 32, top + 12, name),
     );
     left += 56 + name.length * 6.2;
   }

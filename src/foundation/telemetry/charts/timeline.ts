@@ -1,22 +1,22 @@
 import { formatNumber, tickStep } from './scale.ts';
-import { legend, line } from './series.ts';
+import { drawLegend, drawSeriesLine } from './series.ts';
 import {
-  type Box,
   chartColors,
+  chartWidth,
   gridLine,
   marginLeft,
-  type Picture,
-  round,
+  type PlotArea,
+  roundCoordinate,
+  type SvgDescription,
   svgDocument,
-  text,
-  width,
+  svgText,
 } from './svg.ts';
 
 /**
  * A chart of measurements over time, with event markers. The y axis is logarithmic, because typical and rare
  * values differ a thousandfold. @internal
  */
-export interface Timeline extends Picture {
+export interface Timeline extends SvgDescription {
   /** The label of the y axis, with its unit. */
   readonly yLabel: string;
   readonly durationS: number;
@@ -47,7 +47,7 @@ export interface TimelineSection {
   readonly label: readonly string[];
 }
 
-const box: Box = { left: marginLeft, top: 112, width: width - marginLeft - 22, height: 190 };
+const box: PlotArea = { left: marginLeft, top: 112, width: chartWidth - marginLeft - 22, height: 190 };
 const bottom = box.top + box.height;
 const legendTop = 44;
 const eventColors = ['#c62828', '#8a8f94'] as const;
@@ -62,7 +62,7 @@ export function drawTimeline(timeline: Timeline): string {
   const { yLabel, durationS, series, events, sections } = timeline;
   const xOf = (atS: number): number => box.left + (box.width * atS) / durationS;
   const names = series.map(({ name }) => name);
-  const { lines, right } = legend(yLabel, names, legendTop, { hasMarks: false });
+  const { lines, right } = drawLegend(yLabel, names, legendTop, { hasMarks: false });
   const powers = powersOf(series);
   const yOf = (value: number): number =>
     bottom - (box.height * (Math.log10(value) - powers.low)) / (powers.high - powers.low);
@@ -78,9 +78,11 @@ export function drawTimeline(timeline: Timeline): string {
     ...events.flatMap(({ atS }, index) => atS.map((each) => drawEvent(index, xOf(each)))),
     ...series.flatMap(({ points }, index) =>
       unbroken(points, Math.max(durationS * gapShare, stepOf(points) * gapSteps)).map((each) => {
-        const places = each.map(({ atS, value }) => `${round(xOf(atS))},${round(yOf(value))}`);
+        const places = each.map(
+          ({ atS, value }) => `${roundCoordinate(xOf(atS))},${roundCoordinate(yOf(value))}`,
+        );
         // One point alone is drawn as a dot.
-        return line(index, (places.length === 1 ? [...places, ...places] : places).join(' '));
+        return drawSeriesLine(index, (places.length === 1 ? [...places, ...places] : places).join(' '));
       }),
     ),
   ]);
@@ -128,16 +130,18 @@ function powersOf(series: readonly TimelineSeries[]): Powers {
 function valueAxis({ low, high }: Powers, yOf: (value: number) => number): string[] {
   const lines: string[] = [];
   for (let power = low; power <= high; power++) {
-    lines.push(...gridLine(box, round(yOf(10 ** power)), formatNumber(10 ** power), power === low));
+    lines.push(
+      ...gridLine(box, roundCoordinate(yOf(10 ** power)), formatNumber(10 ** power), power === low),
+    );
   }
   return lines;
 }
 
 function timeAxis(durationS: number, xOf: (atS: number) => number): string[] {
   const step = tickStep(durationS / 2);
-  const lines = [text(box.left + box.width / 2, bottom + 34, 'seconds', 'text-anchor="middle"')];
+  const lines = [svgText(box.left + box.width / 2, bottom + 34, 'seconds', 'text-anchor="middle"')];
   for (let tick = 0; tick * step <= durationS * (1 + 1e-9); tick++) {
-    lines.push(text(xOf(tick * step), bottom + 16, formatNumber(tick * step), 'text-anchor="middle"'));
+    lines.push(svgText(xOf(tick * step), bottom + 16, formatNumber(tick * step), 'text-anchor="middle"'));
   }
   return lines;
 }
@@ -147,18 +151,18 @@ function drawSection({ label }: TimelineSection, left: number, right: number): s
   const top = box.top - 9 - (label.length - 1) * labelHeight;
   const hasRoom = Math.max(...label.map((each) => each.length)) * characterWidth < right - left - 4;
   return [
-    `<path d="M${round(left)} ${top - 9}V${bottom}" stroke="${chartColors.grid}"/>`,
-    ...(hasRoom ? label.map((each, index) => text(left + 4, top + index * labelHeight, each)) : []),
+    `<path d="M${roundCoordinate(left)} ${top - 9}V${bottom}" stroke="${chartColors.grid}"/>`,
+    ...(hasRoom ? label.map((each, index) => svgText(left + 4, top + index * labelHeight, each)) : []),
   ];
 }
 
 function drawEvent(kind: number, x: number): string {
   const color = eventColors[kind % eventColors.length];
-  const left = round(x);
+  const left = roundCoordinate(x);
   const height = box.height;
   return (
     `<path d="M${left} ${box.top}v${height}" stroke="${color}" stroke-dasharray="3 3"/>` +
-    `<path d="M${round(left - 4)} ${box.top - 5}h8l-4 7z" fill="${color}"/>`
+    `<path d="M${roundCoordinate(left - 4)} ${box.top - 5}h8l-4 7z" fill="${color}"/>`
   );
 }
 
@@ -166,8 +170,11 @@ function eventLegend(events: readonly TimelineEvents[], start: number): string[]
   let left = start;
   return events.flatMap(({ name }, kind) => {
     const color = eventColors[kind % eventColors.length];
-    const place = `M${round(left)} ${legendTop + 5}`;
-    const lines = [`<path d="${place}h8l-4 7z" fill="${color}"/>`, text(left + 14, legendTop + 12, name)];
+    const place = `M${roundCoordinate(left)} ${legendTop + 5}`;
+    const lines = [
+      `<path d="${place}h8l-4 7z" fill="${color}"/>`,
+      svgText(left + 14, legendTop + 12, name),
+    ];
     left += 38 + name.length * characterWidth;
     return lines;
   });

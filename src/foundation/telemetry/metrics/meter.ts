@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import { mergeMetrics } from './merge.ts';
 import type { Metric, MetricInfo, ValuePoint } from './metric.ts';
-import { attributesOf, Counter, Family, Histogram, type Value } from './series.ts';
+import { type AttributeValue, attributesOf, Counter, Family, Histogram } from './series.ts';
 
 /**
  * Histogram bounds in seconds: OpenTelemetry's for request durations, with finer ones below its first bucket,
@@ -13,13 +13,13 @@ export const durationBounds: readonly number[] = [
 ];
 
 /** Reports one value, with the metric's attribute values in order. */
-export type ReportValue = (value: number, ...attributes: readonly Value[]) => void;
+export type ReportValue = (value: number, ...attributes: readonly AttributeValue[]) => void;
 
 /** Reads a value that is kept elsewhere, at each collection. */
 export type Reading = (report: ReportValue) => void;
 
 /** Threads that serve the same port. */
-export interface OtherThreads {
+export interface PeerThreadMetrics {
   /** The name of this thread. */
   readonly own: string;
   /** Collects the other threads' metrics, by thread name. */
@@ -33,7 +33,7 @@ export interface OtherThreads {
 export class Meter {
   readonly #metrics = new Map<string, { readonly owned?: unknown; readonly read: () => Metric }>();
   /** The other threads, if the service has several. */
-  others: OtherThreads | undefined;
+  others: PeerThreadMetrics | undefined;
   readonly #readings = new Map<string, Reading[]>();
 
   counter(info: MetricInfo, attributes: readonly string[] = []): Family<Counter> {

@@ -31,16 +31,16 @@ export class Histogram {
 }
 
 /** The value of an attribute. Undefined omits the attribute from the series. */
-export type Value = string | number | undefined;
+export type AttributeValue = string | number | undefined;
 
 /** A node in the tree of attribute values. It caches the last lookup, because values mostly repeat. */
 class Branch<Series> {
   series: Series | undefined;
-  #all: Map<Value, Branch<Series>> | undefined;
-  #lastValue: Value;
+  #all: Map<AttributeValue, Branch<Series>> | undefined;
+  #lastValue: AttributeValue;
   #last: Branch<Series> | undefined;
 
-  next(value: Value): Branch<Series> | undefined {
+  next(value: AttributeValue): Branch<Series> | undefined {
     if (value !== this.#lastValue || this.#last === undefined) {
       this.#lastValue = value;
       this.#last = this.#all?.get(value);
@@ -48,7 +48,7 @@ class Branch<Series> {
     return this.#last;
   }
 
-  grow(value: Value): Branch<Series> {
+  grow(value: AttributeValue): Branch<Series> {
     const branch = new Branch<Series>();
     this.#all ??= new Map();
     this.#all.set(value, branch);
@@ -76,7 +76,7 @@ export class Family<Series> {
    * Returns the series for these attribute values. Beyond `seriesMax` combinations, all further ones share
    * one overflow series, as in OpenTelemetry.
    */
-  of(...values: readonly Value[]): Series {
+  of(...values: readonly AttributeValue[]): Series {
     let branch: Branch<Series> | undefined = this.#root;
     for (let index = 0; index < values.length; index++) branch = branch?.next(values[index]);
     return branch?.series ?? this.#add(...values);
@@ -86,7 +86,7 @@ export class Family<Series> {
     return this.#overflow === undefined ? this.#all : [...this.#all, [overflowing, this.#overflow]];
   }
 
-  #add(...values: readonly Value[]): Series {
+  #add(...values: readonly AttributeValue[]): Series {
     if (this.#all.length >= limits.seriesMax) {
       this.#overflow ??= this.#make();
       return this.#overflow;
@@ -100,7 +100,7 @@ export class Family<Series> {
 
 const overflowing: Attributes = { 'otel.metric.overflow': true };
 
-export function attributesOf(names: readonly string[], values: readonly Value[]): Attributes {
+export function attributesOf(names: readonly string[], values: readonly AttributeValue[]): Attributes {
   const attributes: Record<string, string | number> = {};
   for (const [index, name] of names.entries()) {
     const value = values[index];

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { text as textOf } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { Endpoint } from './endpoint.ts';
+import { OtlpEndpoint } from './endpoint.ts';
 
 it('sends each body intact when concurrent requests use pooled buffers', async () => {
   const got: string[] = [];
@@ -15,7 +15,7 @@ it('sends each body intact when concurrent requests use pooled buffers', async (
     if (waiting.push(response) === 2) for (const each of waiting.splice(0)) each.end('{}');
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const endpoint = new Endpoint({
+  const endpoint = new OtlpEndpoint({
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     headers: {},
   });

@@ -4,21 +4,21 @@ import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { keyHeaders } from '../../cluster-key/index.ts';
 import { describeError, keyHeader } from '../../std/index.ts';
-import { clusterTls, memberAgent } from '../../tls/index.ts';
+import { clusterHttpAgent, clusterTls } from '../../tls/index.ts';
 import { limits } from '../limits.ts';
 import type { BatchSendResult } from './batch-processor.ts';
-import { protobufOf } from './protobuf.ts';
-import { explanationOf } from './response.ts';
+import { otlpJsonToProtobuf } from './protobuf.ts';
+import { parseOtlpResponse } from './response.ts';
 import type { ExportTarget } from './target.ts';
 
 /** https://opentelemetry.io/docs/specs/otlp/#failures-1 */
 const retryable = new Set([429, 502, 503, 504]);
 
 /** `problem` says what went wrong, also with a partial success. It has no secret in it. */
-export type PostResult = BatchSendResult & { readonly problem?: string };
+export type OtlpPostResult = BatchSendResult & { readonly problem?: string };
 
 /** Sends one signal as OTLP over HTTP. */
-export class Endpoint {
+export class OtlpEndpoint {
   readonly #target: ExportTarget;
   readonly #headers: Record<string, string>;
   readonly #timeoutMs: number;
@@ -36,7 +36,7 @@ export class Endpoint {
     const isMember = scheme === 'http:' && target.isInsecure !== true && clusterTls() !== undefined;
     this.#http = process.getBuiltinModule(scheme === 'https:' ? 'node:https' : 'node:http') as never;
     this.#agent = isMember
-      ? memberAgent(2)
+      ? clusterHttpAgent(2)
       : new this.#http.Agent({ keepAlive: true, maxSockets: 2, timeout: limits.connectionIdleMs, ...tls });
     this.#headers = {
       'user-agent': 'holdfast-otlp-exporter',
@@ -51,14 +51,14 @@ export class Endpoint {
    * Posts a JSON body given as `pieces`. `key` is the same for a resent body, which lets Holdfast's collector
    * recognise a request whose response was lost. Other backends ignore it.
    */
-  async post(pieces: readonly string[], key?: string): Promise<PostResult> {
+  async post(pieces: readonly string[], key?: string): Promise<OtlpPostResult> {
     const { url, protocol, compression } = this.#target;
     const size = pieces.reduce((sum, piece) => sum + Buffer.byteLength(piece), 0);
     const memory = this.#memory(size);
     let end = 0;
     for (const piece of pieces) end += memory.write(piece, end);
     const json = memory.subarray(0, end);
-    const encoded = protocol === 'http/protobuf' ? protobufOf(json.toString()) : json;
+    const encoded = protocol === 'http/protobuf' ? otlpJsonToProtobuf(json.toString()) : json;
     try {
       const body = compression === 'gzip' ? await promisify(gzip)(encoded) : encoded;
       const options = {
@@ -83,14 +83,18 @@ export class Endpoint {
     }
   }
 
-  async #outcomeOf(response: IncomingMessage): Promise<PostResult> {
+  async #outcomeOf(response: IncomingMessage): Promise<OtlpPostResult> {
     const { statusCode = 0, headers } = response;
     let bytes = Buffer.alloc(0);
     for await (const chunk of response) {
       bytes = Buffer.concat([bytes, chunk]);
       if (bytes.length > limits.responseBytesMax) break;
     }
-    const { message, rejected } = explanationOf(bytes, String(headers['content-type']), statusCode < 300);
+    const { message, rejected } = parseOtlpResponse(
+      bytes,
+      String(headers['content-type']),
+      statusCode < 300,
+    );
     const detail = message === '' ? '' : `: ${this.#redacted(message)}`;
     if (statusCode < 300) {
       if (rejected === 0 && detail === '') return { outcome: 'taken' };

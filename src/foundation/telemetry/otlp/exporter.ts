@@ -6,10 +6,10 @@ import type { Attributes } from '../metrics/metric.ts';
 import type { LogRecord } from '../record.ts';
 import type { Span } from '../traces/span.ts';
 import { BatchProcessor, type BatchSendResult } from './batch-processor.ts';
-import type { Endpoint, PostResult } from './endpoint.ts';
-import { logText } from './logs.ts';
-import { type ExportTarget, type Signal, signalUrlOf } from './target.ts';
-import { spanText } from './traces.ts';
+import type { OtlpEndpoint, OtlpPostResult } from './endpoint.ts';
+import { logRecordJson } from './logs.ts';
+import { type ExportTarget, type OtlpSignal, signalUrlOf } from './target.ts';
+import { spanJson } from './traces.ts';
 
 export interface ExporterOptions {
   readonly host: Pick<Host, 'clock' | 'random'>;
@@ -28,7 +28,7 @@ interface Batch {
 
 interface Channel {
   readonly target: ExportTarget;
-  readonly endpoint: Endpoint;
+  readonly endpoint: OtlpEndpoint;
   /** Retryable failures in a row. */
   failures: number;
   quietUntilMs: number;
@@ -45,7 +45,7 @@ export class Exporter {
   readonly #logs: BatchProcessor<LogRecord> | undefined;
   readonly #options: ExporterOptions;
   readonly #startedAtMs: number;
-  readonly #channels = new Map<Signal, Channel>();
+  readonly #channels = new Map<OtlpSignal, Channel>();
   #wire: Promise<Wire> | undefined;
   #timer: Timer | undefined;
   #isClosed = false;
@@ -54,8 +54,8 @@ export class Exporter {
     this.#options = options;
     const { host, settings, meter } = options;
     this.#startedAtMs = host.clock.wallMs();
-    if (settings.traces) this.#spans = this.#processor('traces', (make) => spanText(make()));
-    if (settings.logs) this.#logs = this.#processor('logs', logText);
+    if (settings.traces) this.#spans = this.#processor('traces', (make) => spanJson(make()));
+    if (settings.logs) this.#logs = this.#processor('logs', logRecordJson);
     if (settings.metrics) this.#sendMetricsLater();
     const info = {
       name: 'holdfast.telemetry.records',
@@ -110,11 +110,11 @@ export class Exporter {
   async #sendMetrics(): Promise<void> {
     const { host, meter } = this.#options;
     const times = { startedAtMs: this.#startedAtMs, nowMs: host.clock.wallMs() };
-    const make = ({ metricsText }: Wire): string[] => [metricsText(meter.collect(), times)];
+    const make = ({ metricsJson }: Wire): string[] => [metricsJson(meter.collect(), times)];
     await this.#post('metrics', make).catch(() => undefined);
   }
 
-  #processor<Item>(signal: Signal, textOf: (record: Item) => string): BatchProcessor<Item> {
+  #processor<Item>(signal: OtlpSignal, textOf: (record: Item) => string): BatchProcessor<Item> {
     // A resent batch must have the same bytes, even if the resource attributes changed in between.
     let batch: Batch | undefined;
     return new BatchProcessor({
@@ -128,7 +128,7 @@ export class Exporter {
   }
 
   async #post(
-    signal: Signal,
+    signal: OtlpSignal,
     make: (wire: Wire) => readonly string[],
     batch?: Batch,
   ): Promise<BatchSendResult> {
@@ -139,17 +139,17 @@ export class Exporter {
     if (channel === undefined) {
       const { targets, endpoint, headers } = settings;
       const target = targets?.[signal] ?? { url: signalUrlOf(endpoint, signal), headers };
-      channel = { target, endpoint: new wire.Endpoint(target), failures: 0, quietUntilMs: 0 };
+      channel = { target, endpoint: new wire.OtlpEndpoint(target), failures: 0, quietUntilMs: 0 };
       this.#channels.set(signal, channel);
     }
-    const pieces = wire.requestPieces(signal, batch?.resource ?? resource(), make(wire));
+    const pieces = wire.otlpRequestChunks(signal, batch?.resource ?? resource(), make(wire));
     const posted = await channel.endpoint.post(pieces, batch?.key);
     this.#report(signal, channel, posted);
     return posted;
   }
 
   /** Rate-limited: the warning is a log record itself, and may be refused in turn. */
-  #report(signal: Signal, channel: Channel, { outcome, problem }: PostResult): void {
+  #report(signal: OtlpSignal, channel: Channel, { outcome, problem }: OtlpPostResult): void {
     const { host, warn } = this.#options;
     channel.failures = outcome === 'later' ? channel.failures + 1 : 0;
     if (outcome === 'later' && (this.#isClosed || channel.failures <= limits.exportFailuresQuietMax))

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
 import type { LogFields } from '../fields.ts';
 import type { Attributes } from '../metrics/metric.ts';
-import { logText } from './logs.ts';
+import { logRecordJson } from './logs.ts';
 
 function attributesOf(fields: LogFields, bound: Attributes): unknown {
   const record = { wallMs: 1, level: 'info', text: ' "x"', fields, bound, trace: undefined } as const;
-  return JSON.parse(logText(record)).attributes;
+  return JSON.parse(logRecordJson(record)).attributes;
 }
 
 const text = (key: string, stringValue: string) => ({ key, value: { stringValue } });
@@ -34,6 +34,6 @@ it('a log record has the fields of its logger, then its own, each name once', ()
 it('a lone surrogate in a log record is replaced, so that the request stays valid', () => {
   const half = '\ud83d';
   const record = { wallMs: 1, level: 'info', text: ` ${half}`, bound: {}, trace: undefined } as const;
-  const { body, attributes } = JSON.parse(logText({ ...record, fields: { [half]: `${half}x` } }));
+  const { body, attributes } = JSON.parse(logRecordJson({ ...record, fields: { [half]: `${half}x` } }));
   expect([body.stringValue, attributes]).toEqual(['\ufffd', [text('\ufffd', '\ufffdx')]]);
 });

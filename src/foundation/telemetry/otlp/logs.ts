@@ -1,7 +1,7 @@
 import type { LogFields, LogLevel } from '../fields.ts';
 import type { Attributes } from '../metrics/metric.ts';
 import { type LogRecord, plainFields, plainValue } from '../record.ts';
-import { attributesText, attributeText, quoted, unixNano } from './values.ts';
+import { attributeJson, attributesJson, quoteJson, unixNano } from './values.ts';
 
 /** OpenTelemetry's severity numbers, using the lowest of each level's range. */
 const severities: Readonly<Record<Exclude<LogLevel, 'silent'>, string>> = {
@@ -13,22 +13,22 @@ const severities: Readonly<Record<Exclude<LogLevel, 'silent'>, string>> = {
 };
 
 /** Serialises an OTLP LogRecord as JSON. */
-export function logText({ wallMs, level, text, fields, bound, trace }: LogRecord): string {
+export function logRecordJson({ wallMs, level, text, fields, bound, trace }: LogRecord): string {
   const ids = trace && `"traceId":"${trace.traceId}","spanId":"${trace.spanId}",`;
   return (
     `{"timeUnixNano":"${unixNano(wallMs)}",${ids ?? ''}${severities[level]},` +
-    `"body":{"stringValue":${quoted(text.slice(1))}},"attributes":${fieldsText(fields, bound)}}`
+    `"body":{"stringValue":${quoteJson(text.slice(1))}},"attributes":${fieldsText(fields, bound)}}`
   );
 }
 
-/** Equals `attributesText(plainFields(fields, bound))`, but allocates less, because every request may log. */
+/** Equals `attributesJson(plainFields(fields, bound))`, but allocates less, because every request may log. */
 function fieldsText(fields: LogFields, bound: Attributes): string {
   let text = '';
   for (const name in fields) {
     // The line overrides a field of its logger.
-    if (name in bound) return attributesText(plainFields(fields, bound));
+    if (name in bound) return attributesJson(plainFields(fields, bound));
     const value = fields[name];
-    if (value !== null) text += attributeText(name, plainValue(value));
+    if (value !== null) text += attributeJson(name, plainValue(value));
   }
   const before = boundText(bound);
   return before === '' ? `[${text.slice(1)}]` : `[${before}${text}]`;
@@ -40,7 +40,7 @@ const boundTexts = new WeakMap<Attributes, string>();
 function boundText(bound: Attributes): string {
   let text = boundTexts.get(bound);
   if (text === undefined) {
-    text = attributesText(bound).slice(1, -1);
+    text = attributesJson(bound).slice(1, -1);
     boundTexts.set(bound, text);
   }
   return text;

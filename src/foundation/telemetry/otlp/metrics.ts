@@ -1,11 +1,11 @@
 import type { Attributes, Metric } from '../metrics/metric.ts';
-import { attributesText, unixNano } from './values.ts';
+import { attributesJson, unixNano } from './values.ts';
 
 /** AGGREGATION_TEMPORALITY_CUMULATIVE, with which the next export makes up for a lost one. */
 const cumulative = 2;
 
 /** Serialises the metrics as comma-separated JSON objects. */
-export function metricsText(
+export function metricsJson(
   metrics: readonly Metric[],
   { startedAtMs, nowMs }: { readonly startedAtMs: number; readonly nowMs: number },
 ): string {
@@ -19,7 +19,7 @@ export function metricsText(
 
 function dataText(metric: Metric, times: { readonly timeUnixNano: string }): string {
   const point = (attributes: Attributes, values: object): string =>
-    `{"attributes":${attributesText(attributes)},${JSON.stringify({ ...times, ...values }).slice(1)}`;
+    `{"attributes":${attributesJson(attributes)},${JSON.stringify({ ...times, ...values }).slice(1)}`;
   if (metric.kind === 'histogram') {
     const points = metric.points.map(({ attributes, buckets, sum }) =>
       point(attributes, {

@@ -81,7 +81,7 @@ const request: Message = {
   resourceLogs: [1, resource],
 };
 
-export function protobufOf(json: string): Uint8Array {
+export function otlpJsonToProtobuf(json: string): Uint8Array {
   return write(new BinaryWriter(), request, JSON.parse(json)).finish();
 }
 
@@ -101,7 +101,7 @@ function write(writer: BinaryWriter, message: Message, fields: Record<string, un
 }
 
 /** Reads the field at `path` of a response: bytes, or a varint as a number. Throws if it is malformed. */
-export function fieldAt(
+export function protobufFieldAt(
   bytes: Uint8Array,
   [wanted, ...rest]: readonly number[],
 ): Uint8Array | number | undefined {
@@ -110,7 +110,7 @@ export function fieldAt(
     const [number, wireType] = reader.tag();
     if (number !== wanted) reader.skip(wireType, number);
     else if (wireType === WireType.Varint) return Number(reader.int64());
-    else return rest.length === 0 ? reader.bytes() : fieldAt(reader.bytes(), rest);
+    else return rest.length === 0 ? reader.bytes() : protobufFieldAt(reader.bytes(), rest);
   }
   return undefined;
 }

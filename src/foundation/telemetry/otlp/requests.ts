@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Attributes } from '../metrics/metric.ts';
-import type { Signal } from './target.ts';
-import { attributesText } from './values.ts';
+import type { OtlpSignal } from './target.ts';
+import { attributesJson } from './values.ts';
 
 /** The envelope around each signal's records: their resource and instrumentation scope. */
 const forms = {
@@ -17,9 +17,13 @@ const scope = JSON.stringify({ name: 'holdfast', version: JSON.parse(manifest).v
  * Returns an OTLP request as pieces of text. Each row is a comma-separated list of JSON records. The pieces
  * are not joined, because a half-megabyte string would be wasted when bytes are sent.
  */
-export function requestPieces(signal: Signal, attributes: Attributes, rows: readonly string[]): string[] {
+export function otlpRequestChunks(
+  signal: OtlpSignal,
+  attributes: Attributes,
+  rows: readonly string[],
+): string[] {
   const [ofResources, ofScopes, all] = forms[signal];
-  const resource = `{"attributes":${attributesText(attributes)}}`;
+  const resource = `{"attributes":${attributesJson(attributes)}}`;
   const start = `{"${ofResources}":[{"resource":${resource},"${ofScopes}":[{"scope":${scope},"${all}":[`;
   return [start, ...rows.flatMap((row, index) => (index === 0 ? [row] : [',', row])), ']}]}]}'];
 }

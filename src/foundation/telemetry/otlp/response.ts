@@ -1,19 +1,23 @@
-import { fieldAt } from './protobuf.ts';
+import { protobufFieldAt } from './protobuf.ts';
 
 /** What a backend says in a response body: a google.rpc.Status, a partial success, or plain text. */
-export interface Explanation {
+export interface OtlpResponseDetails {
   readonly message: string;
   /** Records that a partial success did not accept. */
   readonly rejected: number;
 }
 
-export function explanationOf(body: Buffer, contentType: string, isSuccess: boolean): Explanation {
+export function parseOtlpResponse(
+  body: Buffer,
+  contentType: string,
+  isSuccess: boolean,
+): OtlpResponseDetails {
   try {
     if (contentType.includes('protobuf')) {
-      const message = fieldAt(body, isSuccess ? [1, 2] : [2]);
+      const message = protobufFieldAt(body, isSuccess ? [1, 2] : [2]);
       return {
         message: typeof message === 'object' ? Buffer.from(message).toString() : '',
-        rejected: isSuccess ? Number(fieldAt(body, [1, 1]) ?? 0) : 0,
+        rejected: isSuccess ? Number(protobufFieldAt(body, [1, 1]) ?? 0) : 0,
       };
     }
     if (isSuccess) {

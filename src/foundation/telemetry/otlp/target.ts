@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { OtelVariables } from '../variables.ts';
 
-export const signals = ['traces', 'metrics', 'logs'] as const;
-export type Signal = (typeof signals)[number];
+export const otlpSignals = ['traces', 'metrics', 'logs'] as const;
+export type OtlpSignal = (typeof otlpSignals)[number];
 
 /** Where and how one signal is exported (https://opentelemetry.io/docs/specs/otel/protocol/exporter/). */
 export interface ExportTarget {
@@ -23,7 +23,7 @@ export interface ExportTarget {
 const tlsOptions = { ca: 'CERTIFICATE', cert: 'CLIENT_CERTIFICATE', key: 'CLIENT_KEY' };
 
 /** Returns undefined if the signal is not exported. A signal's own variable replaces the general one. */
-export function readTarget(variables: OtelVariables, signal: Signal): ExportTarget | undefined {
+export function readExportTarget(variables: OtelVariables, signal: OtlpSignal): ExportTarget | undefined {
   const nameOf = (option: string): string => {
     const names = [`OTEL_EXPORTER_OTLP_${signal.toUpperCase()}_${option}`, `OTEL_EXPORTER_OTLP_${option}`];
     return names.filter((name) => variables.text(name) !== undefined)[0] ?? (names[1] as string);
@@ -54,13 +54,13 @@ export function readTarget(variables: OtelVariables, signal: Signal): ExportTarg
   return { ...options, url: isBase ? signalUrlOf(endpoint, signal) : endpoint };
 }
 
-export function signalUrlOf(endpoint: string, signal: Signal): string {
+export function signalUrlOf(endpoint: string, signal: OtlpSignal): string {
   const url = new URL(endpoint);
   url.pathname = `${url.pathname.replace(/\/$/, '')}/v1/${signal}`;
   return url.href;
 }
 
-function exportersOf(variables: OtelVariables, signal: Signal): string[] | undefined {
+function exportersOf(variables: OtelVariables, signal: OtlpSignal): string[] | undefined {
   const name = `OTEL_${signal.toUpperCase()}_EXPORTER`;
   const exporters = variables
     .text(name)

@@ -6,16 +6,16 @@ import type { Attributes } from '../metrics/metric.ts';
  * lowerCamelCase, 64-bit numbers as text, ids as hex digits. Texts are put together here rather than by
  * `JSON.stringify`, which takes ten times as long for ids that are cut from longer texts.
  */
-export function attributesText(attributes: Attributes): string {
+export function attributesJson(attributes: Attributes): string {
   let text = '';
-  for (const name in attributes) text += attributeText(name, attributes[name] as string);
+  for (const name in attributes) text += attributeJson(name, attributes[name] as string);
   return `[${text.slice(1)}]`;
 }
 
 /** Serialises one attribute with a leading comma. It uses few concatenations, which dominate the cost. */
-export function attributeText(name: string, value: string | number | boolean): string {
+export function attributeJson(name: string, value: string | number | boolean): string {
   const start = startOf(name);
-  if (typeof value === 'string') return `${start}stringValue":${quoted(value)}}}`;
+  if (typeof value === 'string') return `${start}stringValue":${quoteJson(value)}}}`;
   if (typeof value === 'boolean') return `${start}boolValue":${value}}}`;
   return Number.isSafeInteger(value)
     ? `${start}intValue":"${value}"}}`
@@ -26,7 +26,7 @@ export function attributeText(name: string, value: string | number | boolean): s
  * Quotes a text as JSON. A lone surrogate, as in a truncated emoji, is replaced: it is not valid UTF-8, and a
  * receiver would reject the whole request.
  */
-export const quoted = (text: string): string => JSON.stringify(text.toWellFormed());
+export const quoteJson = (text: string): string => JSON.stringify(text.toWellFormed());
 
 /** Cached, because a program has few names and every record uses them. */
 const starts = new Map<string, string>();
@@ -34,7 +34,7 @@ const starts = new Map<string, string>();
 function startOf(name: string): string {
   const known = starts.get(name);
   if (known !== undefined) return known;
-  const text = `,{"key":${quoted(name)},"value":{"`;
+  const text = `,{"key":${quoteJson(name)},"value":{"`;
   if (starts.size < limits.fieldNamesKnownMax) starts.set(name, text);
   return text;
 }

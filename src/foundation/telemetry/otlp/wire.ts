@@ -1,3 +1,3 @@
-export { Endpoint } from './endpoint.ts';
-export { metricsText } from './metrics.ts';
-export { requestPieces } from './requests.ts';
+export { OtlpEndpoint } from './endpoint.ts';
+export { metricsJson } from './metrics.ts';
+export { otlpRequestChunks } from './requests.ts';

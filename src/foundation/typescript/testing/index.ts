@@ -7,7 +7,7 @@ import { onTestFinished } from 'vitest';
 const register = new URL('../../../entries/register/index.ts', import.meta.url).href;
 
 /** A folder with these files, which is removed after the test. An object is written as JSON. */
-export function project(files: Record<string, string | object>) {
+export function createTestProject(files: Record<string, string | object>) {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-typescript-')));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -30,4 +30,5 @@ export function project(files: Record<string, string | object>) {
   return { folder, write, run };
 }
 
-export const folderWith = (files: Record<string, string | object>): string => project(files).folder;
+export const folderWith = (files: Record<string, string | object>): string =>
+  createTestProject(files).folder;

@@ -2,34 +2,34 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
   brokenConnectionOutcome,
-  failed,
-  instances,
-  ok,
-  overloaded,
-  Upstream,
+  failedOutcome,
+  okOutcome,
+  overloadedOutcome,
+  TestUpstream,
+  testInstances,
 } from '../testing/upstream.ts';
 
 const idempotent = { idempotent: true };
 
 /** Returns an upstream that has recorded enough responses with this latency. */
-function taught(latencyMs: number, ids = ['a1', 'a2']): Upstream {
-  const upstream = new Upstream(instances(...ids));
+function taught(latencyMs: number, ids = ['a1', 'a2']): TestUpstream {
+  const upstream = new TestUpstream(testInstances(...ids));
   upstream.teach(latencyMs, 2 * limits.latencySamplesMin);
   return upstream;
 }
 
 /** Returns the attempt timeout of a call's first attempt. */
-function patienceOf(upstream: Upstream, timeoutMs: number): number {
+function patienceOf(upstream: TestUpstream, timeoutMs: number): number {
   upstream.call('timed', { ...idempotent, timeoutMs });
   const dueMs = (upstream.attempt('timed').dueMs as number) - upstream.nowMs;
-  upstream.ends('timed', ok);
+  upstream.ends('timed', okOutcome);
   upstream.take();
   return dueMs;
 }
 
 describe('attempt timeout', () => {
   it('the timeout is 3 x p99, between a minimum and half of the remaining time', () => {
-    expect(patienceOf(new Upstream(instances('a1', 'a2')), 1_000)).toBe(500);
+    expect(patienceOf(new TestUpstream(testInstances('a1', 'a2')), 1_000)).toBe(500);
     expect(patienceOf(taught(1), 1_000)).toBe(limits.attemptTimeoutMinMs);
     const usual = patienceOf(taught(60), 1_000);
     expect(usual).toBeGreaterThanOrEqual(3 * 60);
@@ -50,9 +50,9 @@ describe('attempt timeout', () => {
     expect(upstream.take()).toEqual([`send x to ${hole} attempt 1`, `send x to ${other} attempt 2`]);
     expect(upstream.endpoint(hole).recent.badInARow).toBe(1);
     expect(upstream.inFlight(hole)).toBe(1);
-    upstream.ends('x', failed, 1);
+    upstream.ends('x', failedOutcome, 1);
     expect(upstream.take()).toEqual([]);
-    upstream.ends('x', ok);
+    upstream.ends('x', okOutcome);
     expect(upstream.take()).toEqual(['deliver x']);
   });
 
@@ -90,33 +90,33 @@ describe('attempt timeout', () => {
   });
 
   it.each([
-    ['there is no other instance', (upstream: Upstream) => upstream.know(instances('a1'))],
+    ['there is no other instance', (upstream: TestUpstream) => upstream.know(testInstances('a1'))],
     [
       'the budget is used up',
-      (upstream: Upstream) => {
+      (upstream: TestUpstream) => {
         while (upstream.core.budget.spend(upstream.nowMs + 100));
       },
     ],
-    ['the other is ejected', (upstream: Upstream) => upstream.eject('a2')],
+    ['the other is ejected', (upstream: TestUpstream) => upstream.eject('a2')],
     [
       'the other sent Retry-After',
-      (upstream: Upstream) => {
+      (upstream: TestUpstream) => {
         upstream.endpoint('a2').avoidFor(5_000, upstream.nowMs);
       },
     ],
     [
       'the other is at its limit',
-      (upstream: Upstream) => {
+      (upstream: TestUpstream) => {
         for (let index = 0; upstream.inFlight('a2') !== limits.inFlightMax; index++) {
           upstream.call(`held ${index}`, { timeoutMs: 60_000 });
-          if (upstream.at(`held ${index}`) === 'a1') upstream.ends(`held ${index}`, ok);
+          if (upstream.at(`held ${index}`) === 'a1') upstream.ends(`held ${index}`, okOutcome);
         }
       },
     ],
   ] as const)('keeps waiting for a late attempt when %s', (_, hinder) => {
     const upstream = taught(10);
     for (let index = 0; upstream.at('x') !== 'a1'; index++) {
-      if (index > 0) upstream.ends('x', ok);
+      if (index > 0) upstream.ends('x', okOutcome);
       upstream.call('x', idempotent);
     }
     hinder(upstream);
@@ -125,7 +125,7 @@ describe('attempt timeout', () => {
     expect(upstream.take()).toEqual([]);
     expect(upstream.get('x').wakeAtMs).toBe(upstream.get('x').deadlineMs);
     upstream.nowMs += 200;
-    upstream.ends('x', ok);
+    upstream.ends('x', okOutcome);
     expect(upstream.take()).toEqual(['deliver x']);
   });
 
@@ -141,7 +141,7 @@ describe('attempt timeout given by the caller', () => {
   const hard = { ...idempotent, attemptTimeoutMs: 50 };
 
   it('aborts the attempt and retries on another instance', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     upstream.call('x', hard);
     upstream.pass('x');
     expect(upstream.nowMs).toBe(50);
@@ -157,7 +157,7 @@ describe('attempt timeout given by the caller', () => {
       [{ ...hard, isWithinRetry: true }, ['a1', 'a2']],
       [hard, ['a1']],
     ] as const) {
-      const upstream = new Upstream(instances(...ids));
+      const upstream = new TestUpstream(testInstances(...ids));
       upstream.call('x', terms);
       upstream.pass('x');
       expect(upstream.take().slice(1)).toEqual([
@@ -170,7 +170,10 @@ describe('attempt timeout given by the caller', () => {
   });
 
   it('times out each hedged attempt separately, and admits a queued call', () => {
-    const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 1 });
+    const upstream = new TestUpstream(testInstances('a1', 'a2'), {
+      balance: 'round-robin',
+      inFlightMax: 1,
+    });
     upstream.call('x', { idempotent: true, attemptTimeoutMs: 300, hedge: true });
     upstream.pass('x');
     upstream.call('waiting', { timeoutMs: 5_000 });
@@ -207,20 +210,20 @@ describe('deadline', () => {
   });
 
   it('a deadline that expires during backoff delivers the earlier response', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     upstream.call('x', idempotent);
-    upstream.ends('x', overloaded);
+    upstream.ends('x', overloadedOutcome);
     upstream.nowMs = 1_000;
     upstream.wake('x');
     expect(upstream.take().slice(1)).toEqual(['backing-off x', 'deliver x']);
   });
 
   it('ends the call at once when there is no time left for a retry', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     upstream.call('answered', { ...idempotent, timeoutMs: 100 });
     upstream.call('broken', { ...idempotent, timeoutMs: 100 });
     upstream.nowMs = 99.99;
-    upstream.ends('answered', overloaded);
+    upstream.ends('answered', overloadedOutcome);
     upstream.ends('broken', brokenConnectionOutcome);
     expect(upstream.take().slice(2)).toEqual(['deliver answered', 'fail broken: unavailable, broke off']);
   });

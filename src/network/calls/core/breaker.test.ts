@@ -2,23 +2,23 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
   brokenConnectionOutcome,
-  failed,
-  instance,
-  instances,
-  ok,
-  overloaded,
-  Upstream,
+  failedOutcome,
+  okOutcome,
+  overloadedOutcome,
+  TestUpstream,
+  testInstance,
+  testInstances,
 } from '../testing/upstream.ts';
 import { Breaker } from './breaker.ts';
 import type { Outcome } from './events.ts';
 
-const reports = (upstream: Upstream): string[] =>
+const reports = (upstream: TestUpstream): string[] =>
   upstream.take().filter((line) => /^(ejected|probing|restored)/.test(line));
 
 /** Serves calls until a1 is ejected. The calls to a1 follow the pattern: `+` succeeds and `-` fails. */
-function servePattern(upstream: Upstream, pattern: string, count: number, everyMs = 0): void {
+function servePattern(upstream: TestUpstream, pattern: string, count: number, everyMs = 0): void {
   for (let index = 0; index < count; index++) {
-    const outcome = pattern[index % pattern.length] === '+' ? ok : failed;
+    const outcome = pattern[index % pattern.length] === '+' ? okOutcome : failedOutcome;
     for (let at = ''; at !== 'a1'; ) at = upstream.serve(1, { a1: outcome })[0] as string;
     if (upstream.endpoint('a1').isEjected) return;
     upstream.nowMs += everyMs;
@@ -27,11 +27,11 @@ function servePattern(upstream: Upstream, pattern: string, count: number, everyM
 
 describe('circuit breaker thresholds', () => {
   it.each([
-    ['returns an error', failed],
-    ['is overloaded', overloaded],
+    ['returns an error', failedOutcome],
+    ['is overloaded', overloadedOutcome],
     ['breaks off', brokenConnectionOutcome],
   ] as const)('the breaker opens on the fifth consecutive failure of an instance that %s', (_, outcome) => {
-    const upstream = new Upstream(instances('a1', 'a2', 'a3'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3'));
     const bad: Record<string, Outcome> = { a1: outcome };
     upstream.serve(12, bad);
     expect(upstream.endpoint('a1').recent.badInARow).toBe(4);
@@ -42,13 +42,13 @@ describe('circuit breaker thresholds', () => {
   });
 
   it('the breaker stays closed when a success interrupts the run of failures', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     servePattern(upstream, '+----', 15);
     expect(reports(upstream)).toEqual([]);
   });
 
   it('the breaker opens when fewer than half of 20 attempts in the window succeed', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     servePattern(upstream, '--+', 19);
     expect(reports(upstream)).toEqual([]);
     servePattern(upstream, '-', 1);
@@ -56,10 +56,10 @@ describe('circuit breaker thresholds', () => {
   });
 
   it('the breaker stays closed at a 50 % success rate, or when the failures have left the window', () => {
-    const even = new Upstream(instances('a1', 'a2'));
+    const even = new TestUpstream(testInstances('a1', 'a2'));
     servePattern(even, '+-', 200);
     expect(reports(even)).toEqual([]);
-    const slow = new Upstream(instances('a1', 'a2'));
+    const slow = new TestUpstream(testInstances('a1', 'a2'));
     servePattern(slow, '--+', 200, limits.outcomesWindowMs / 15);
     expect(reports(slow)).toEqual([]);
   });
@@ -124,7 +124,7 @@ describe('breaker', () => {
 
 describe('stale attempt outcomes', () => {
   it('an outcome from an earlier breaker epoch only lowers the in-flight count', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     const early = ['e1', 'e2', 'e3', 'e4', 'e5', 'e6', 'e7', 'e8'];
     for (const name of early) upstream.call(name, { timeoutMs: 60_000 });
     const atA1 = early.filter((name) => upstream.at(name) === 'a1');
@@ -133,8 +133,8 @@ describe('stale attempt outcomes', () => {
     reports(upstream);
     const { recent, latency } = upstream.endpoint('a1');
     const before = [recent.good, recent.bad, latency.at(0)];
-    upstream.ends(atA1[0] as string, ok);
-    upstream.ends(atA1[1] as string, failed);
+    upstream.ends(atA1[0] as string, okOutcome);
+    upstream.ends(atA1[1] as string, failedOutcome);
     upstream.cancel(atA1[2] as string);
     expect([recent.good, recent.bad, latency.at(0)]).toEqual(before);
     expect(upstream.inFlight('a1')).toBe(1);
@@ -142,17 +142,17 @@ describe('stale attempt outcomes', () => {
     upstream.nowMs = 10_000;
     upstream.serve(1, {}, { idempotent: true });
     expect(reports(upstream)).toEqual(['probing a1', 'restored a1: its probe succeeded']);
-    upstream.ends(atA1[3] as string, failed);
+    upstream.ends(atA1[3] as string, failedOutcome);
     expect([recent.good, recent.bad, recent.badInARow]).toEqual([1, 0, 0]);
     expect(upstream.inFlight('a1')).toBe(0);
   });
 
   it('failures of an earlier incarnation do not count against the new one', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     for (let index = 0; index < 20; index++) upstream.call(`x${index}`);
-    upstream.know([{ ...instance('a1'), incarnation: 'i2' }, instance('a2')]);
+    upstream.know([{ ...testInstance('a1'), incarnation: 'i2' }, testInstance('a2')]);
     for (let index = 0; index < 20; index++) {
-      if (upstream.at(`x${index}`) === 'a1') upstream.ends(`x${index}`, failed);
+      if (upstream.at(`x${index}`) === 'a1') upstream.ends(`x${index}`, failedOutcome);
     }
     expect(reports(upstream)).toEqual([]);
     expect(upstream.endpoint('a1').recent.bad).toBe(0);

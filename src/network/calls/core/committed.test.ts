@@ -1,6 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { brokenConnectionOutcome, failed, instances, ok, Upstream } from '../testing/upstream.ts';
+import {
+  brokenConnectionOutcome,
+  failedOutcome,
+  okOutcome,
+  TestUpstream,
+  testInstances,
+} from '../testing/upstream.ts';
 
 const stream = { isStream: true, timeoutMs: 3_600_000 };
 
@@ -8,9 +14,9 @@ describe('a committed call, whose response has begun to reach the caller', () =>
   it('a committed call is not retried after a broken connection or an error response', () => {
     for (const [outcome, ending] of [
       [brokenConnectionOutcome, 'fail x: unavailable, broke off'],
-      [failed, 'deliver x'],
+      [failedOutcome, 'deliver x'],
     ] as const) {
-      const upstream = new Upstream(instances('a1', 'a2'));
+      const upstream = new TestUpstream(testInstances('a1', 'a2'));
       upstream.call('x', { idempotent: true });
       upstream.commits('x');
       upstream.take();
@@ -20,7 +26,7 @@ describe('a committed call, whose response has begun to reach the caller', () =>
   });
 
   it('a committed call is not hedged or moved to another instance, however slow it is', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     upstream.call('x', { idempotent: true, hedge: true });
     upstream.commits('x');
     expect(upstream.get('x').wakeAtMs).toBe(1_000);
@@ -30,7 +36,7 @@ describe('a committed call, whose response has begun to reach the caller', () =>
   });
 
   it.each([1, 2])('keeps hedged attempt %d when it commits, and aborts the other', (winner) => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     upstream.call('x', { idempotent: true, hedge: true });
     upstream.pass('x');
     const [own, rival] = [winner, 3 - winner].map((number) => upstream.attempt('x', number));
@@ -38,15 +44,15 @@ describe('a committed call, whose response has begun to reach the caller', () =>
     upstream.commits('x', winner);
     expect(upstream.take()).toEqual([`abort x at ${rival?.endpoint.instance.id}: abandoned`]);
     expect([upstream.get('x').first, upstream.get('x').second]).toEqual([own, undefined]);
-    upstream.ends('x', ok, 3 - winner);
+    upstream.ends('x', okOutcome, 3 - winner);
     upstream.commits('x', 3 - winner);
     expect(upstream.take()).toEqual([]);
-    upstream.ends('x', ok, winner);
+    upstream.ends('x', okOutcome, winner);
     expect(upstream.take()).toEqual(['deliver x']);
   });
 
   it('a committed call does not count as a failure of the instance when the deadline passes', () => {
-    const upstream = new Upstream(instances('a1'));
+    const upstream = new TestUpstream(testInstances('a1'));
     upstream.call('x');
     upstream.commits('x');
     upstream.pass('x');
@@ -61,7 +67,7 @@ describe('a committed call, whose response has begun to reach the caller', () =>
 describe('stream', () => {
   it('a stream does not record its duration as the latency of the instance', () => {
     for (const commits of [true, false]) {
-      const upstream = new Upstream(instances('a1'));
+      const upstream = new TestUpstream(testInstances('a1'));
       upstream.call('watch', stream);
       if (commits) upstream.commits('watch');
       upstream.nowMs = 60_000;
@@ -72,18 +78,18 @@ describe('stream', () => {
 
   it('a stream records no latency when it ends without a message', () => {
     for (const forMs of [0, 60_000]) {
-      const upstream = new Upstream(instances('a1'));
+      const upstream = new TestUpstream(testInstances('a1'));
       upstream.teach(80, 30);
       upstream.call('watch', stream);
       upstream.nowMs += forMs;
       const before = upstream.latencyMs('a1');
-      upstream.ends('watch', ok);
+      upstream.ends('watch', okOutcome);
       expect(upstream.latencyMs('a1')).toBe(before);
     }
   });
 
   it('a stream does not count as a failure when it is silent until its deadline', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     upstream.call('watch', { isStream: true, timeoutMs: 10_000 });
     upstream.pass('watch');
     expect(upstream.get('watch').state).toBe('ended');
@@ -92,18 +98,18 @@ describe('stream', () => {
   });
 
   it('a stream counts as one ordinary failure when it fails after a long time', () => {
-    const upstream = new Upstream(instances('a1'));
+    const upstream = new TestUpstream(testInstances('a1'));
     upstream.call('watch', stream);
     upstream.commits('watch');
     upstream.nowMs = 60_000;
-    upstream.ends('watch', failed);
+    upstream.ends('watch', failedOutcome);
     expect(upstream.latencyMs('a1')).toBe(0);
     expect(upstream.endpoint('a1').score(upstream.nowMs)).toBe(limits.failurePenaltyMs);
     expect(upstream.endpoint('a1').recent.bad).toBe(1);
   });
 
   it('a stream does not make the instance look stalled by being silent', () => {
-    const upstream = new Upstream(instances('a1'));
+    const upstream = new TestUpstream(testInstances('a1'));
     upstream.call('watch', stream);
     upstream.nowMs = 60_000;
     upstream.call('x');
@@ -113,7 +119,7 @@ describe('stream', () => {
   });
 
   it('a stream counts as load for least-in-flight balancing', () => {
-    const upstream = new Upstream(instances('a1', 'a2'), 'least-in-flight');
+    const upstream = new TestUpstream(testInstances('a1', 'a2'), 'least-in-flight');
     upstream.call('watch', stream);
     expect(new Set(upstream.serve(20))).toEqual(new Set([upstream.at('watch') === 'a1' ? 'a2' : 'a1']));
   });
@@ -121,7 +127,7 @@ describe('stream', () => {
 
 describe('a long response whose headers have arrived', () => {
   it('a long response body does not make the balancer avoid the instance', () => {
-    const upstream = new Upstream(instances('a1', 'a2'), 'p2c');
+    const upstream = new TestUpstream(testInstances('a1', 'a2'), 'p2c');
     upstream.call('download', { timeoutMs: 3_600_000 });
     upstream.nowMs = 5;
     upstream.commits('download');
@@ -133,24 +139,24 @@ describe('a long response whose headers have arrived', () => {
     for (let index = 0; upstream.inFlight(other) === 0; index++) upstream.call(`even ${index}`);
     const targets = upstream.serve(200);
     expect(targets.filter((id) => id === own).length).toBeGreaterThan(20);
-    upstream.ends('download', ok);
+    upstream.ends('download', okOutcome);
     expect([upstream.inFlight(own), upstream.endpoint(own).silentMs(upstream.nowMs)]).toEqual([0, 0]);
   });
 
   it('a long response records its latency once, as the time to the headers', () => {
-    const upstream = new Upstream(instances('a1'));
+    const upstream = new TestUpstream(testInstances('a1'));
     upstream.call('download', { timeoutMs: 3_600_000 });
     upstream.nowMs = 40;
     upstream.commits('download');
     expect(upstream.latencyMs('a1')).toBe(40);
     upstream.nowMs = 60_000;
-    upstream.ends('download', ok);
+    upstream.ends('download', okOutcome);
     expect(upstream.latencyMs('a1')).toBeLessThan(40);
     expect(upstream.endpoint('a1').recent.good).toBe(1);
   });
 
   it('a long response completes a probe as soon as the headers arrive', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     upstream.eject('a1');
     upstream.nowMs = upstream.endpoint('a1').breaker.probeAtMs;
     upstream.call('probe', { idempotent: true, timeoutMs: 3_600_000 });
@@ -159,14 +165,14 @@ describe('a long response whose headers have arrived', () => {
     upstream.commits('probe');
     expect(upstream.take()).toEqual(['restored a1: its probe succeeded']);
     upstream.nowMs += 60_000;
-    upstream.ends('probe', failed);
+    upstream.ends('probe', failedOutcome);
     expect(upstream.endpoint('a1').isEjected).toBe(false);
     expect(upstream.inFlight('a1')).toBe(0);
   });
 
   it('a response cut by its deadline is a failure only if the instance stalled', () => {
     for (const isStalled of [true, false]) {
-      const upstream = new Upstream(instances('a1', 'a2'));
+      const upstream = new TestUpstream(testInstances('a1', 'a2'));
       upstream.call('download');
       upstream.attempt('download').sending = { abort: () => {}, isStalled };
       upstream.commits('download');

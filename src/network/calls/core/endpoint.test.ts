@@ -1,21 +1,27 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { instances, ok, overloaded, refused, Upstream } from '../testing/upstream.ts';
+import {
+  okOutcome,
+  overloadedOutcome,
+  refusedOutcome,
+  TestUpstream,
+  testInstances,
+} from '../testing/upstream.ts';
 import type { Outcome } from './events.ts';
 
-const busyFor = (retryAfterMs: number): Outcome => ({ ...overloaded, retryAfterMs }) as Outcome;
+const busyFor = (retryAfterMs: number): Outcome => ({ ...overloadedOutcome, retryAfterMs }) as Outcome;
 
 /** Returns two instances, with the call `x` in flight at a1. */
-function atA1(): Upstream {
-  const upstream = new Upstream(instances('a1', 'a2'));
+function atA1(): TestUpstream {
+  const upstream = new TestUpstream(testInstances('a1', 'a2'));
   for (let index = 0; upstream.at('x') !== 'a1'; index++) {
-    if (index > 0) upstream.ends('x', ok);
+    if (index > 0) upstream.ends('x', okOutcome);
     upstream.call('x');
   }
   return upstream;
 }
 
-const goesToA1 = (upstream: Upstream): boolean => upstream.serve(8).includes('a1');
+const goesToA1 = (upstream: TestUpstream): boolean => upstream.serve(8).includes('a1');
 
 describe('an instance that sends Retry-After', () => {
   it.each([
@@ -41,12 +47,12 @@ describe('an instance that sends Retry-After', () => {
     upstream.call('z');
     const before = upstream.at('y') === 'a1' ? 'y' : 'z';
     upstream.ends('x', busyFor(3_000));
-    upstream.ends(before, ok);
+    upstream.ends(before, okOutcome);
     expect(goesToA1(upstream)).toBe(false);
   });
 
   it('an instance that sent Retry-After is still used when there is no other', () => {
-    const upstream = new Upstream(instances('a1'));
+    const upstream = new TestUpstream(testInstances('a1'));
     upstream.call('x');
     upstream.ends('x', busyFor(3_000));
     upstream.call('y');
@@ -57,7 +63,7 @@ describe('an instance that sends Retry-After', () => {
 
 describe('an instance that refuses connections', () => {
   it('a refusing instance is skipped with capped exponential backoff, which a response resets', () => {
-    const { core } = new Upstream(instances('a1'));
+    const { core } = new TestUpstream(testInstances('a1'));
     const endpoint = core.fleet.endpoints.get('a1');
     const pauseMs = (): number => {
       endpoint?.refused(1_000, 1_000);
@@ -70,18 +76,21 @@ describe('an instance that refuses connections', () => {
   });
 
   it('a refusing instance is backed off only once for concurrent refusals', () => {
-    const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 400 });
+    const upstream = new TestUpstream(testInstances('a1', 'a2'), {
+      balance: 'round-robin',
+      inFlightMax: 400,
+    });
     const names = Array.from({ length: 40 }, (_, index) => `n${index}`);
     for (const name of names) upstream.call(name);
     upstream.nowMs = 10;
-    for (const name of names) if (upstream.at(name) === 'a1') upstream.ends(name, refused);
+    for (const name of names) if (upstream.at(name) === 'a1') upstream.ends(name, refusedOutcome);
     expect(upstream.endpoint('a1').avoidUntilMs).toBe(10 + limits.unreachableBaseMs);
   });
 
   it('a refusing instance gets one trial after its backoff, then normal traffic on success', () => {
     const upstream = atA1();
-    upstream.ends('x', refused);
-    upstream.ends('x', ok);
+    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', okOutcome);
     upstream.nowMs = limits.unreachableBaseMs - 1;
     expect(goesToA1(upstream)).toBe(false);
     upstream.nowMs += 1;
@@ -89,13 +98,13 @@ describe('an instance that refuses connections', () => {
     for (const name of names) upstream.call(name);
     const tries = names.filter((name) => upstream.at(name) === 'a1');
     expect(tries).toHaveLength(1);
-    upstream.ends(tries[0] as string, ok);
+    upstream.ends(tries[0] as string, okOutcome);
     expect(goesToA1(upstream)).toBe(true);
   });
 
   it('an instance whose trial attempt was cancelled is tried after the connect timeout', () => {
     const upstream = atA1();
-    upstream.ends('x', refused);
+    upstream.ends('x', refusedOutcome);
     upstream.nowMs = limits.unreachableBaseMs;
     for (const name of ['y', 'z']) upstream.call(name);
     const lost = upstream.at('y') === 'a1' ? 'y' : 'z';

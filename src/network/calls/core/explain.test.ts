@@ -1,30 +1,30 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
-  failed,
-  instance,
-  instances,
-  ok,
-  overloaded,
-  refused,
-  type UnderTest,
-  Upstream,
+  failedOutcome,
+  okOutcome,
+  overloadedOutcome,
+  refusedOutcome,
+  TestUpstream,
+  type TestUpstreamOptions,
+  testInstance,
+  testInstances,
 } from '../testing/upstream.ts';
 import type { Outcome } from './events.ts';
 import { explainUpstream, type UpstreamState } from './explain.ts';
 
-function explain(upstream: Upstream, policy: UnderTest = {}): UpstreamState {
+function explain(upstream: TestUpstream, policy: TestUpstreamOptions = {}): UpstreamState {
   const { balance = 'round-robin', inFlightMax = 256 } = policy;
   return explainUpstream(upstream.core, { service: 'a', balance, inFlightMax }, upstream.nowMs);
 }
 
 /** Returns one line per instance. */
-const lines = (upstream: Upstream): string[] =>
+const lines = (upstream: TestUpstream): string[] =>
   explain(upstream).instances.map(({ id, use, why }) => `${id} ${use}: ${why}`);
 
 describe('explaining an upstream', () => {
   it('reports the lookup state: asking, unreachable or known', () => {
-    const asking = new Upstream(undefined);
+    const asking = new TestUpstream(undefined);
     expect(explain(asking)).toEqual({
       service: 'a',
       balance: 'round-robin',
@@ -43,12 +43,12 @@ describe('explaining an upstream', () => {
   });
 
   it('reports how each instance is used, with the reason', () => {
-    const upstream = new Upstream([
-      instance('well'),
-      instance('starting', 'starting'),
-      instance('draining', 'draining'),
-      instance('ejected', 'ejected'),
-      instance('weightless', 'ready', 0),
+    const upstream = new TestUpstream([
+      testInstance('well'),
+      testInstance('starting', 'starting'),
+      testInstance('draining', 'draining'),
+      testInstance('ejected', 'ejected'),
+      testInstance('weightless', 'ready', 0),
     ]);
     expect(lines(upstream)).toEqual([
       'well preferred: healthy',
@@ -58,15 +58,15 @@ describe('explaining an upstream', () => {
       'weightless not-ready: gets no new calls: its weight is 0',
     ]);
     upstream.nowMs += limits.slowStartMs;
-    upstream.know(instances('well', 'new'));
+    upstream.know(testInstances('well', 'new'));
     expect(lines(upstream)).toEqual(['well preferred: healthy', 'new preferred: warming up']);
   });
 
   it('distinguishes an unreachable instance from one that sent Retry-After', () => {
-    const upstream = new Upstream(instances('a1', 'a2', 'a3'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3'));
     const outcomes: Record<string, Outcome> = {
-      a1: refused,
-      a2: { ...overloaded, retryAfterMs: 3_000 } as Outcome,
+      a1: refusedOutcome,
+      a2: { ...overloadedOutcome, retryAfterMs: 3_000 } as Outcome,
     };
     upstream.serve(3, outcomes);
     upstream.nowMs = 50;
@@ -78,7 +78,7 @@ describe('explaining an upstream', () => {
   });
 
   it('says why a usable instance is chosen less', () => {
-    const upstream = new Upstream(instances('a1', 'a2', 'a3'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3'));
     upstream.call('x', { timeoutMs: 5_000 });
     const hole = upstream.at('x') as string;
     const of = (id: string): string | undefined => lines(upstream).find((line) => line.startsWith(id));
@@ -87,12 +87,12 @@ describe('explaining an upstream', () => {
     upstream.nowMs = 5_000;
     upstream.wake('x');
     expect(of(hole)).toBe(`${hole} preferred: silent for 1 attempt`);
-    const [other = ''] = upstream.serve(1, { a1: failed, a2: failed, a3: failed });
+    const [other = ''] = upstream.serve(1, { a1: failedOutcome, a2: failedOutcome, a3: failedOutcome });
     expect(of(other)).toBe(`${other} preferred: failed a moment ago, chosen less for now`);
   });
 
   it('lists recent choices, newest first, with the instances that were skipped', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     upstream.serve(1);
     upstream.eject('a1');
     upstream.nowMs = 1_000;
@@ -113,7 +113,7 @@ describe('explaining an upstream', () => {
   });
 
   it('reports each stage from ejection through probing to restoration', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     upstream.eject('a1');
     upstream.nowMs = 1_000;
     const due = upstream.endpoint('a1').breaker.probeAtMs;
@@ -129,15 +129,15 @@ describe('explaining an upstream', () => {
     upstream.nowMs += limits.probePauseMs;
     expect(lines(upstream)[0]).toBe(`${ejected} call that may be repeated is its probe`);
     upstream.call('next probe', { idempotent: true });
-    upstream.ends('next probe', ok);
+    upstream.ends('next probe', okOutcome);
     expect(lines(upstream)[0]).toBe('a1 preferred: warming up');
     expect(explain(upstream).instances[0]).not.toHaveProperty('nextProbeInMs');
   });
 
   it('marks instances as full, or as reserve in another zone', () => {
-    const near = { ...instance('near'), zone: 'z1' };
-    const far = { ...instance('far'), zone: 'z2' };
-    const upstream = new Upstream([near, far], { balance: 'round-robin', zone: 'z1', inFlightMax: 1 });
+    const near = { ...testInstance('near'), zone: 'z1' };
+    const far = { ...testInstance('far'), zone: 'z2' };
+    const upstream = new TestUpstream([near, far], { balance: 'round-robin', zone: 'z1', inFlightMax: 1 });
     upstream.call('x');
     expect(lines(upstream)).toEqual([
       'near full: it has as many calls in flight as it may have',
@@ -149,7 +149,7 @@ describe('explaining an upstream', () => {
   });
 
   it('reports rounded metrics, and counts outcomes of the recent window only', () => {
-    const upstream = new Upstream([instance('a1', 'ready', 2)]);
+    const upstream = new TestUpstream([testInstance('a1', 'ready', 2)]);
     upstream.teach(12.345, 30);
     const {
       p99Ms,

@@ -15,7 +15,7 @@ export function noInstanceError(service: string, view: DiscoveryView): HoldfastE
   return new HoldfastError('unavailable', text, { mayHaveExecuted: false });
 }
 
-export function tooManyLookups(service: string): HoldfastError {
+export function lookupLimitError(service: string): HoldfastError {
   const text = `Too many calls wait for ${service} to be looked up.`;
   return new HoldfastError('unavailable', text, {
     mayHaveExecuted: false,
@@ -24,7 +24,7 @@ export function tooManyLookups(service: string): HoldfastError {
 }
 
 /** Every instance is at its in-flight limit, and the queue is full or the wait timed out. */
-export function tooBusy(service: string, endpoints: readonly Endpoint[]): HoldfastError {
+export function tooBusyError(service: string, endpoints: readonly Endpoint[]): HoldfastError {
   const [only] = endpoints;
   const where =
     endpoints.length === 1 && only !== undefined
@@ -40,7 +40,7 @@ export function cancelledError<Token>(call: Call<Token>, why: string): HoldfastE
   return new HoldfastError('cancelled', why, { mayHaveExecuted: call.attempts > 0 });
 }
 
-export function pastDeadline<Token>(service: string, call: Call<Token>): HoldfastError {
+export function deadlineExceededError<Token>(service: string, call: Call<Token>): HoldfastError {
   const options = { cause: call.lastError, mayHaveExecuted: call.attempts > 0 };
   return new HoldfastError('deadline_exceeded', whyLate(service, call), options);
 }
@@ -59,14 +59,14 @@ function whyLate<Token>(service: string, call: Call<Token>): string {
   return `${where} ${what} within ${allowedMs} ms${cause}.`;
 }
 
-export function attemptTimedOut<Token>(attempt: Attempt<Token>, nowMs: number): HoldfastError {
+export function attemptTimeoutError<Token>(attempt: Attempt<Token>, nowMs: number): HoldfastError {
   const waitedMs = Math.round(nowMs - attempt.sentAtMs);
   const text = `${placeOf(attempt.endpoint)} did not respond within ${waitedMs} ms.`;
   return new HoldfastError('deadline_exceeded', text, { cause: attempt.call.lastError });
 }
 
 /** Replaces a refusal that another attempt of the same write may have caused. */
-export function inconclusiveRefusal<Token>(
+export function unknownWriteOutcomeError<Token>(
   { call, endpoint }: Attempt<Token>,
   status: number,
 ): HoldfastError {
@@ -78,7 +78,7 @@ export function inconclusiveRefusal<Token>(
 }
 
 /** Returns the error marked as possibly executed, because an earlier attempt may have taken effect. */
-export function perhapsExecuted(error: HoldfastError): HoldfastError {
+export function markMayHaveExecuted(error: HoldfastError): HoldfastError {
   if (error.mayHaveExecuted) return error;
   const { code, message, retryable, answered, retryAfterMs } = error;
   const options = { cause: error, retryable, answered, mayHaveExecuted: true };

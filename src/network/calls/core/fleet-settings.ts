@@ -1,8 +1,8 @@
 import { limits } from '../limits.ts';
 import type { UpstreamPolicy } from '../policy.ts';
-import type { FleetSettings } from './fleet.ts';
+import type { InstanceSelectorSettings } from './fleet.ts';
 
-export function fleetSettings(policy: UpstreamPolicy): FleetSettings {
+export function instanceSelectorSettings(policy: UpstreamPolicy): InstanceSelectorSettings {
   const { balance, inFlightMax, eject, ejectAfterFailures } = policy;
   return {
     balance: balance ?? 'p2c',

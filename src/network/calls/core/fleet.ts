@@ -7,7 +7,7 @@ import type { Balancer } from './balance/balancer.ts';
 import { createBalancer } from './balance/create.ts';
 import type { Endpoint } from './endpoint.ts';
 import type { UpstreamReport } from './events.ts';
-import { countsOf, ejectionReason, isSuspect, type OutcomeCounts } from './outlier.ts';
+import { ejectionReason, isPossibleOutlier, type OutcomeCounts, sumOutcomeCounts } from './outlier.ts';
 import { isRepeatedWhenSlow } from './retry.ts';
 import { InstanceList } from './roster.ts';
 import { type CallTerms, countsAsInFlight } from './terms.ts';
@@ -25,7 +25,7 @@ export interface SelectionCriteria {
  */
 export type TargetAvailability = 'good' | 'full' | 'poor' | 'none';
 
-export interface FleetSettings {
+export interface InstanceSelectorSettings {
   readonly balance: Balance;
   readonly inFlightMax: number;
   readonly ejects: boolean;
@@ -38,7 +38,7 @@ export interface FleetSettings {
  * Invariants: at most half of the eligible instances are ejected, and never the last reachable one; an
  * ejected instance gets only its probe; an instance at its in-flight limit gets no further call.
  */
-export class Fleet {
+export class InstanceSelector {
   readonly #prng: Prng;
   #balance: Balance;
   #balancer: Balancer;
@@ -60,7 +60,7 @@ export class Fleet {
   #skipped: readonly Endpoint[] = [];
 
   constructor(
-    options: FleetSettings & {
+    options: InstanceSelectorSettings & {
       readonly prng: Prng;
       readonly zone: string | undefined;
       readonly report: (report: UpstreamReport) => void;
@@ -78,7 +78,7 @@ export class Fleet {
   }
 
   /** Replaces the settings and keeps the state of the instances. */
-  adopt(settings: FleetSettings): void {
+  adopt(settings: InstanceSelectorSettings): void {
     this.#inFlightMax = settings.inFlightMax;
     this.#ejects = settings.ejects;
     this.#ejectAfterFailures = settings.ejectAfterFailures;
@@ -158,7 +158,7 @@ export class Fleet {
       return;
     }
 
-    if (!isSuspect(endpoint)) return;
+    if (!isPossibleOutlier(endpoint)) return;
     if (!this.#canSpare(endpoint, nowMs)) {
       this.#restoreIfAllSilent(endpoint, nowMs);
       return;
@@ -177,13 +177,13 @@ export class Fleet {
 
   #peersOf(endpoint: Endpoint, nowMs: number): OutcomeCounts {
     const peers = this.eligible.filter((other) => other !== endpoint);
-    return countsOf(peers, nowMs);
+    return sumOutcomeCounts(peers, nowMs);
   }
 
   /** A whole zone can become unhealthy, which comparing its instances with each other cannot detect. */
   #judgeZone(nowMs: number): void {
     if (this.#preferred.length === this.#usable.length) return;
-    const { good, bad } = countsOf(this.#preferred, nowMs);
+    const { good, bad } = sumOutcomeCounts(this.#preferred, nowMs);
     if (bad >= limits.zoneFailuresMin && bad > good) this.#ignoreZoneUntilMs = nowMs + limits.zoneAvoidedMs;
   }
 

@@ -1,17 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { brokenConnectionOutcome, failed, instances, ok, refused, Upstream } from '../testing/upstream.ts';
+import {
+  brokenConnectionOutcome,
+  failedOutcome,
+  okOutcome,
+  refusedOutcome,
+  TestUpstream,
+  testInstances,
+} from '../testing/upstream.ts';
 
 const hedged = { idempotent: true, hedge: true };
 
-function taught(latencyMs: number, ...ids: string[]): Upstream {
-  const upstream = new Upstream(instances(...ids));
+function taught(latencyMs: number, ...ids: string[]): TestUpstream {
+  const upstream = new TestUpstream(testInstances(...ids));
   upstream.teach(latencyMs, 2 * limits.latencySamplesMin);
   return upstream;
 }
 
 /** Returns an upstream with both attempts of a hedged call in flight. */
-function both(...ids: string[]): Upstream & { readonly first: string; readonly second: string } {
+function both(...ids: string[]): TestUpstream & { readonly first: string; readonly second: string } {
   const upstream = taught(40, ...ids);
   upstream.call('x', hedged);
   const first = upstream.at('x') as string;
@@ -24,14 +31,14 @@ function both(...ids: string[]): Upstream & { readonly first: string; readonly s
 
 describe('hedging', () => {
   it('hedges after the p95 (with a minimum), or a share of the timeout if it is unknown', () => {
-    const after = (upstream: Upstream): number => {
+    const after = (upstream: TestUpstream): number => {
       const startedAtMs = upstream.nowMs;
       upstream.call('x', hedged);
       upstream.pass('x');
       expect(upstream.get('x').second).toBeDefined();
       return upstream.nowMs - startedAtMs;
     };
-    expect(after(new Upstream(instances('a1', 'a2')))).toBe(1_000 * limits.hedgeShare);
+    expect(after(new TestUpstream(testInstances('a1', 'a2')))).toBe(1_000 * limits.hedgeShare);
     expect(after(taught(1, 'a1', 'a2'))).toBeCloseTo(limits.hedgeAfterMinMs);
     const usual = after(taught(40, 'a1', 'a2'));
     expect(usual).toBeGreaterThanOrEqual(40);
@@ -42,7 +49,7 @@ describe('hedging', () => {
     'delivers the success of the %s attempt and aborts the other',
     (which) => {
       const upstream = both('a1', 'a2');
-      upstream.ends('x', ok, which === 'first' ? 1 : 2);
+      upstream.ends('x', okOutcome, which === 'first' ? 1 : 2);
       const loser = which === 'first' ? upstream.second : upstream.first;
       expect(upstream.take()).toEqual([`abort x at ${loser}: abandoned`, 'deliver x']);
       expect(upstream.get('x').answered?.number).toBe(which === 'first' ? 1 : 2);
@@ -53,19 +60,19 @@ describe('hedging', () => {
 
   it('waits for the other attempt when one fails, and returns its outcome', () => {
     const upstream = both('a1', 'a2');
-    upstream.ends('x', failed, 1);
+    upstream.ends('x', failedOutcome, 1);
     expect(upstream.take()).toEqual([]);
-    upstream.ends('x', ok, 2);
+    upstream.ends('x', okOutcome, 2);
     expect(upstream.take()).toEqual(['deliver x']);
     const bad = both('a1', 'a2');
-    bad.ends('x', refused, 2);
+    bad.ends('x', refusedOutcome, 2);
     bad.ends('x', brokenConnectionOutcome, 1);
     expect(bad.take()).toEqual(['fail x: unavailable, broke off']);
   });
 
   it('tries a third instance when the first attempt and its hedge both fail', () => {
     const upstream = both('a1', 'a2', 'a3');
-    upstream.ends('x', failed, 2);
+    upstream.ends('x', failedOutcome, 2);
     upstream.ends('x', brokenConnectionOutcome, 1);
     upstream.pass('x');
     const third = ['a1', 'a2', 'a3'].find((id) => id !== upstream.first && id !== upstream.second);
@@ -86,7 +93,7 @@ describe('hedging', () => {
   it('sends no hedge for a retry', () => {
     const upstream = taught(40, 'a1', 'a2', 'a3');
     upstream.call('x', hedged);
-    upstream.ends('x', refused);
+    upstream.ends('x', refusedOutcome);
     upstream.nowMs = upstream.get('x').startedAtMs + 60;
     upstream.wake('x');
     expect(upstream.take()).toHaveLength(2);
@@ -110,24 +117,24 @@ describe('hedging', () => {
   it.each([
     [
       'the budget is used up',
-      (upstream: Upstream) => {
+      (upstream: TestUpstream) => {
         while (upstream.core.budget.spend(upstream.nowMs + 50));
       },
     ],
-    ['there is no other instance', (upstream: Upstream) => upstream.know(instances('a1'))],
+    ['there is no other instance', (upstream: TestUpstream) => upstream.know(testInstances('a1'))],
     [
       'the other is at its limit',
-      (upstream: Upstream) => {
+      (upstream: TestUpstream) => {
         for (let index = 0; upstream.inFlight('a2') !== limits.inFlightMax; index++) {
           upstream.call(`held ${index}`, { timeoutMs: 60_000 });
-          if (upstream.at(`held ${index}`) === 'a1') upstream.ends(`held ${index}`, ok);
+          if (upstream.at(`held ${index}`) === 'a1') upstream.ends(`held ${index}`, okOutcome);
         }
       },
     ],
   ] as const)('skips the hedge and spends no budget when %s', (_, hinder) => {
     const upstream = taught(40, 'a1', 'a2');
     for (let index = 0; upstream.at('x') !== 'a1'; index++) {
-      if (index > 0) upstream.ends('x', ok);
+      if (index > 0) upstream.ends('x', okOutcome);
       upstream.call('x', hedged);
     }
     hinder(upstream);
@@ -136,7 +143,7 @@ describe('hedging', () => {
     upstream.pass('x');
     expect(upstream.take()).toEqual([]);
     expect(upstream.core.budget.left(upstream.nowMs)).toBeCloseTo(before);
-    upstream.ends('x', ok);
+    upstream.ends('x', okOutcome);
     expect(upstream.take()).toEqual(['deliver x']);
   });
 
@@ -159,7 +166,7 @@ describe('hedging', () => {
   });
 
   it('sends fewer calls to a hanging instance after it loses to hedges', () => {
-    const upstream = new Upstream(instances('hole', 'a2', 'a3'), 'p2c');
+    const upstream = new TestUpstream(testInstances('hole', 'a2', 'a3'), 'p2c');
     upstream.teach(10, 60);
     let intoTheHole = 0;
     for (let index = 0; index < 300; index++) {
@@ -171,7 +178,7 @@ describe('hedging', () => {
         upstream.wake(name);
       }
       upstream.nowMs += 10;
-      if (upstream.at(name) !== 'hole') upstream.ends(name, ok);
+      if (upstream.at(name) !== 'hole') upstream.ends(name, okOutcome);
       else upstream.cancel(name);
     }
     expect(intoTheHole).toBeLessThan(30);

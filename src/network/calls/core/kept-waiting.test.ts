@@ -1,21 +1,21 @@
 import { expect, it } from 'vitest';
-import { instances, ok, Upstream } from '../testing/upstream.ts';
+import { okOutcome, TestUpstream, testInstances } from '../testing/upstream.ts';
 
 it('excludes time spent waiting for the request body from timeouts and latency', () => {
-  const upstream = new Upstream(instances('a1', 'a2'));
+  const upstream = new TestUpstream(testInstances('a1', 'a2'));
   upstream.call('upload', { attemptTimeoutMs: 500 });
   upstream.keepWaiting('upload', true);
   for (let wakes = 0; wakes < 10; wakes++) upstream.pass('upload');
   expect(upstream.nowMs).toBeGreaterThan(3_000);
   upstream.keepWaiting('upload', false);
   upstream.nowMs += 20;
-  upstream.ends('upload', ok);
+  upstream.ends('upload', okOutcome);
   expect(upstream.take().slice(1)).toEqual(['deliver upload']);
   expect(upstream.latencyMs('a1')).toBe(20);
 });
 
 it('starts the attempt timeout once the whole request body is sent', () => {
-  const upstream = new Upstream(instances('a1'));
+  const upstream = new TestUpstream(testInstances('a1'));
   upstream.call('upload', { attemptTimeoutMs: 500 });
   upstream.keepWaiting('upload', true);
   upstream.nowMs = 60_000;
@@ -27,7 +27,7 @@ it('starts the attempt timeout once the whole request body is sent', () => {
 });
 
 it('restarts the attempt timeout after each request chunk', () => {
-  const upstream = new Upstream(instances('a1'));
+  const upstream = new TestUpstream(testInstances('a1'));
   upstream.call('upload', { attemptTimeoutMs: 500 });
   for (let parts = 0; parts < 10; parts++) {
     upstream.nowMs += 400;
@@ -38,7 +38,7 @@ it('restarts the attempt timeout after each request chunk', () => {
 });
 
 it('records no failure or latency when the caller cancels during an upload', () => {
-  const upstream = new Upstream(instances('a1'));
+  const upstream = new TestUpstream(testInstances('a1'));
   upstream.call('upload', { attemptTimeoutMs: 500 });
   upstream.keepWaiting('upload', true);
   upstream.nowMs = 60_000;

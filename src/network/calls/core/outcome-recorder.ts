@@ -3,21 +3,21 @@ import { limits } from '../limits.ts';
 import type { Attempt } from './attempt.ts';
 import type { AttemptTimeout } from './attempt-timeout.ts';
 import type { Outcome } from './events.ts';
-import type { Fleet } from './fleet.ts';
+import type { InstanceSelector } from './fleet.ts';
 import { provablyUnsent } from './retry.ts';
 
 /** `late`: the deadline passed. `left`: the caller cancelled. `beaten`: another attempt responded first. */
-export type EndReason = 'late' | 'left' | 'beaten';
+export type AbortCause = 'late' | 'left' | 'beaten';
 
 /**
  * Updates the statistics of an instance and its service from each attempt's outcome. An outcome is ignored if
  * the instance's breaker changed state since the attempt began, or a later incarnation replaced it.
  */
 export class OutcomeRecorder {
-  readonly #fleet: Fleet;
+  readonly #fleet: InstanceSelector;
   readonly #attemptTimeout: AttemptTimeout;
 
-  constructor(fleet: Fleet, attemptTimeout: AttemptTimeout) {
+  constructor(fleet: InstanceSelector, attemptTimeout: AttemptTimeout) {
     this.#fleet = fleet;
     this.#attemptTimeout = attemptTimeout;
   }
@@ -69,7 +69,7 @@ export class OutcomeRecorder {
   }
 
   /** Records an abandoned attempt. Returns true if it counts against the instance as a timeout. */
-  givenUp(attempt: Attempt<unknown>, why: EndReason, nowMs: number): boolean {
+  givenUp(attempt: Attempt<unknown>, why: AbortCause, nowMs: number): boolean {
     if (attempt.isOverdue) return true;
     const isSilent = this.#isSilent(attempt, why, nowMs);
     if (isStale(attempt)) return isSilent;
@@ -93,7 +93,7 @@ export class OutcomeRecorder {
    * median latency; a cancellation counts only after nearly all responses would have arrived. The duration of
    * a stream, or of a body that is still arriving, does not count.
    */
-  #isSilent(attempt: Attempt<unknown>, why: EndReason, nowMs: number): boolean {
+  #isSilent(attempt: Attempt<unknown>, why: AbortCause, nowMs: number): boolean {
     const { call, isResponding, sending } = attempt;
     if (call.terms.isStream === true) return false;
     if (isResponding) return why === 'late' && sending?.isStalled === true;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { failsMoreThan, isUnlikelyStreak } from './outlier.ts';
+import { failsMoreThanPeers, isUnlikelyFailureStreak } from './outlier.ts';
 
 describe('failure rate compared with peers', () => {
   it.each([
@@ -21,7 +21,7 @@ describe('failure rate compared with peers', () => {
     ['no samples of its own', [0, 0], [10, 0], false],
     ['no failure at all', [20, 0], [20, 0], false],
   ] as const)('detects outliers: %s', (_, [good, bad], [peersGood, peersBad], isOutlier) => {
-    expect(failsMoreThan({ good, bad }, { good: peersGood, bad: peersBad })).toBe(isOutlier);
+    expect(failsMoreThanPeers({ good, bad }, { good: peersGood, bad: peersBad })).toBe(isOutlier);
   });
 });
 
@@ -36,6 +36,6 @@ describe('consecutive failures compared with peers', () => {
     ['thirteen, when a third of peer calls fail', 13, [200, 100], true],
     ['any number, when all peers fail', 1_000, [0, 1_000], false],
   ] as const)('decides whether a run of failures is significant: %s', (_, inARow, [good, bad], isNone) => {
-    expect(isUnlikelyStreak(inARow, { good, bad })).toBe(isNone);
+    expect(isUnlikelyFailureStreak(inARow, { good, bad })).toBe(isNone);
   });
 });

@@ -17,7 +17,7 @@ const withPrior = ({ good, bad }: OutcomeCounts): OutcomeCounts => ({
  * request that fails wherever it goes makes all of them fail alike, and must not cost the service its
  * instances.
  */
-export function failsMoreThan(own: OutcomeCounts, peers: OutcomeCounts): boolean {
+export function failsMoreThanPeers(own: OutcomeCounts, peers: OutcomeCounts): boolean {
   const known = withPrior(peers);
   const ownTotal = own.good + own.bad;
   const peersTotal = known.good + known.bad;
@@ -32,13 +32,13 @@ export function failsMoreThan(own: OutcomeCounts, peers: OutcomeCounts): boolean
  * Whether a run of consecutive failures is unlikely for an instance as healthy as its peers. Its earlier
  * outcomes do not count, because it may just have become unhealthy.
  */
-export function isUnlikelyStreak(inARow: number, peers: OutcomeCounts): boolean {
+export function isUnlikelyFailureStreak(inARow: number, peers: OutcomeCounts): boolean {
   const { good, bad } = withPrior(peers);
   return (bad / (good + bad)) ** inARow < limits.rowChanceMax;
 }
 
 /** Sums the recent outcomes of the endpoints. */
-export function countsOf(endpoints: readonly Endpoint[], nowMs: number): OutcomeCounts {
+export function sumOutcomeCounts(endpoints: readonly Endpoint[], nowMs: number): OutcomeCounts {
   let good = 0;
   let bad = 0;
   for (const { recent } of endpoints) {
@@ -50,7 +50,7 @@ export function countsOf(endpoints: readonly Endpoint[], nowMs: number): Outcome
 }
 
 /** A cheap check that usually avoids the comparison with peers. */
-export function isSuspect({ recent, silences }: Endpoint): boolean {
+export function isPossibleOutlier({ recent, silences }: Endpoint): boolean {
   return (
     recent.badInARow >= limits.failuresInARow ||
     silences >= limits.silencesInARow ||
@@ -60,14 +60,14 @@ export function isSuspect({ recent, silences }: Endpoint): boolean {
 
 /** Returns the reason to eject an instance, if any, by comparing it with its peers. */
 export function ejectionReason({ recent, silences }: Endpoint, peers: OutcomeCounts): string | undefined {
-  if (silences >= limits.silencesInARow && isUnlikelyStreak(silences, peers)) {
+  if (silences >= limits.silencesInARow && isUnlikelyFailureStreak(silences, peers)) {
     return `silent for ${silences} attempts in a row`;
   }
   const { good, bad, badInARow } = recent;
-  if (badInARow >= limits.failuresInARow && isUnlikelyStreak(badInARow, peers)) {
+  if (badInARow >= limits.failuresInARow && isUnlikelyFailureStreak(badInARow, peers)) {
     return `${badInARow} failures in a row`;
   }
   const total = good + bad;
   if (total < limits.ejectionSamplesMin || good >= limits.ejectionGoodShare * total) return undefined;
-  return failsMoreThan(recent, peers) ? `${bad} failures of ${total}` : undefined;
+  return failsMoreThanPeers(recent, peers) ? `${bad} failures of ${total}` : undefined;
 }

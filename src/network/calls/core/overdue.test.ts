@@ -1,8 +1,15 @@
 import { expect, it } from 'vitest';
-import { brokenConnectionOutcome, failed, instances, ok, refused, Upstream } from '../testing/upstream.ts';
+import {
+  brokenConnectionOutcome,
+  failedOutcome,
+  okOutcome,
+  refusedOutcome,
+  TestUpstream,
+  testInstances,
+} from '../testing/upstream.ts';
 
 function overdue(terms = {}) {
-  const upstream = new Upstream(instances('a1', 'a2', 'a3'));
+  const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3'));
   upstream.call('x', { idempotent: true, timeoutMs: 6_000, patienceMs: 2_000, ...terms });
   upstream.pass('x');
   upstream.take();
@@ -13,7 +20,7 @@ function overdue(terms = {}) {
 it.each([1, 2])('delivers attempt %i of an overdue call and aborts the other', (number) => {
   const { upstream, at } = overdue();
   upstream.nowMs = 2_500;
-  upstream.ends('x', ok, number);
+  upstream.ends('x', okOutcome, number);
   expect(upstream.take()).toEqual([expect.stringContaining(`abort x at ${at(3 - number)}`), 'deliver x']);
   expect([upstream.inFlight(at(1)), upstream.inFlight(at(2))]).toEqual([0, 0]);
 });
@@ -22,7 +29,7 @@ it('keeps the first attempt when the second is aborted to start a third', () => 
   const { upstream, at } = overdue();
   upstream.pass('x');
   expect(upstream.take()).toEqual([`abort x at ${at(2)}: timed-out`, `send x to ${at(3)} attempt 3`]);
-  upstream.ends('x', ok, 1);
+  upstream.ends('x', okOutcome, 1);
   expect(upstream.take().at(-1)).toBe('deliver x');
 });
 
@@ -33,7 +40,7 @@ it('tries a third instance at once if the second attempt fails', () => {
 });
 
 it.each([
-  ['an error response', failed, /^deliver x/],
+  ['an error response', failedOutcome, /^deliver x/],
   ['a broken connection', brokenConnectionOutcome, /^fail x/],
 ])('ends the call at once when its last retry ends in %s', (_, outcome, ending) => {
   const { upstream, at } = overdue({ attemptsMax: 2 });
@@ -43,13 +50,13 @@ it.each([
 });
 
 it.each([
-  ['its last retry was never sent', refused, 2, 1],
+  ['its last retry was never sent', refusedOutcome, 2, 1],
   ['the overdue attempt fails', brokenConnectionOutcome, 1, 2],
 ])('waits for the remaining attempt when %s', (_, outcome, loser, winner) => {
   const { upstream } = overdue({ attemptsMax: 2 });
   upstream.ends('x', outcome, loser);
   upstream.take();
-  upstream.ends('x', ok, winner);
+  upstream.ends('x', okOutcome, winner);
   expect(upstream.take()).toEqual(['deliver x']);
 });
 

@@ -2,21 +2,21 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
   brokenConnectionOutcome,
-  failed,
-  instance,
-  instances,
-  limited,
-  ok,
-  refused,
-  Upstream,
-  unsendable,
+  failedOutcome,
+  okOutcome,
+  rateLimitedOutcome,
+  refusedOutcome,
+  TestUpstream,
+  testInstance,
+  testInstances,
+  unsendableOutcome,
 } from '../testing/upstream.ts';
 
 const idempotent = { idempotent: true };
 
 /** Two healthy instances and a1, ejected, whose probe is due. */
-function due(): Upstream {
-  const upstream = new Upstream(instances('a1', 'a2', 'a3'));
+function due(): TestUpstream {
+  const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3'));
   upstream.eject('a1');
   upstream.nowMs = upstream.endpoint('a1').breaker.probeAtMs;
   upstream.take();
@@ -24,14 +24,14 @@ function due(): Upstream {
 }
 
 /** Like `due`, but with the probe in flight as the call `probe`. */
-function probing(timeoutMs = 1_000): Upstream {
+function probing(timeoutMs = 1_000): TestUpstream {
   const upstream = due();
   upstream.call('probe', { ...idempotent, timeoutMs });
   expect(upstream.take()).toEqual(['probing a1', 'send probe to a1 attempt 1']);
   return upstream;
 }
 
-const isDueAgain = (upstream: Upstream): boolean => {
+const isDueAgain = (upstream: TestUpstream): boolean => {
   upstream.call('another', idempotent);
   return upstream.at('another') === 'a1';
 };
@@ -49,14 +49,17 @@ describe('probe', () => {
   });
 
   it('a probe waits for a Retry-After that outlasts the ejection', () => {
-    const upstream = new Upstream(instances('a1', 'a2', 'a3'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3'));
     upstream.serve(30);
     const names = Array.from({ length: 30 }, (_, index) => `x${index}`);
     for (const name of names) upstream.call(name);
     const askedMs = limits.retryAfterMaxMs;
     for (const name of names) {
       const isSick = upstream.at(name) === 'a1';
-      upstream.ends(name, isSick ? { type: 'answered', verdict: 'overloaded', retryAfterMs: askedMs } : ok);
+      upstream.ends(
+        name,
+        isSick ? { type: 'answered', verdict: 'overloaded', retryAfterMs: askedMs } : okOutcome,
+      );
     }
     expect(upstream.endpoint('a1').breaker.probeAtMs).toBeLessThan(askedMs);
     upstream.take();
@@ -68,13 +71,16 @@ describe('probe', () => {
   });
 
   it('a probe waits while calls from before the ejection fill the in-flight limit', () => {
-    const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 2 });
+    const upstream = new TestUpstream(testInstances('a1', 'a2'), {
+      balance: 'round-robin',
+      inFlightMax: 2,
+    });
     for (const name of ['v', 'w', 'x', 'y']) upstream.call(name, { timeoutMs: 60_000 });
-    for (const name of ['v', 'w', 'x', 'y']) if (upstream.at(name) === 'a2') upstream.ends(name, ok);
+    for (const name of ['v', 'w', 'x', 'y']) if (upstream.at(name) === 'a2') upstream.ends(name, okOutcome);
     for (let index = 0; index < 20; index++) {
       const name = `stream ${index}`;
       upstream.call(name, { isStream: true });
-      upstream.ends(name, upstream.at(name) === 'a1' ? failed : ok);
+      upstream.ends(name, upstream.at(name) === 'a1' ? failedOutcome : okOutcome);
     }
     const { breaker, isEjected } = upstream.endpoint('a1');
     expect([isEjected, upstream.inFlight('a1')]).toEqual([true, 2]);
@@ -114,8 +120,8 @@ describe('probe', () => {
   });
 
   it.each([
-    ['a success', ok],
-    ['a rate-limit response', limited],
+    ['a success', okOutcome],
+    ['a rate-limit response', rateLimitedOutcome],
   ] as const)('a probe closes the breaker with %s', (_, outcome) => {
     const upstream = probing();
     upstream.nowMs += 1;
@@ -128,9 +134,9 @@ describe('probe', () => {
   });
 
   it.each([
-    ['fails', failed, 'as a probe, it responded with an error'],
+    ['fails', failedOutcome, 'as a probe, it responded with an error'],
     ['breaks off', brokenConnectionOutcome, 'as a probe, it broke off'],
-    ['is refused', refused, 'it cannot be reached'],
+    ['is refused', refusedOutcome, 'it cannot be reached'],
   ] as const)('a probe reopens the breaker for longer when the probe %s', (_, outcome, why) => {
     const upstream = probing();
     upstream.ends('probe', outcome);
@@ -152,7 +158,7 @@ describe('probe', () => {
   it('a probe is retried even when the retry budget is exhausted', () => {
     const upstream = probing();
     while (upstream.core.budget.spend(upstream.nowMs));
-    upstream.ends('probe', failed);
+    upstream.ends('probe', failedOutcome);
     upstream.pass('probe');
     expect(upstream.take().at(-1)).toMatch(/^send probe to a[23] attempt 2$/);
     const late = probing();
@@ -168,7 +174,7 @@ describe('probe', () => {
     cancelled.nowMs += limits.probePauseMs;
     expect(isDueAgain(cancelled)).toBe(true);
     const wrong = probing();
-    wrong.ends('probe', unsendable);
+    wrong.ends('probe', unsendableOutcome);
     wrong.nowMs += limits.probePauseMs;
     expect(isDueAgain(wrong)).toBe(true);
   });
@@ -184,10 +190,10 @@ describe('probe', () => {
 
   it('a probe restores the instance despite failing if the other instances fail too', () => {
     const upstream = due();
-    upstream.serve(20, { a2: failed, a3: failed });
+    upstream.serve(20, { a2: failedOutcome, a3: failedOutcome });
     upstream.nowMs = Math.max(upstream.nowMs, upstream.endpoint('a1').breaker.probeAtMs);
     upstream.take();
-    upstream.serve(20, { a1: failed, a2: failed, a3: failed }, idempotent);
+    upstream.serve(20, { a1: failedOutcome, a2: failedOutcome, a3: failedOutcome }, idempotent);
     expect(upstream.take()).toContain('restored a1: the others fail as well');
   });
 
@@ -209,7 +215,7 @@ describe('probe', () => {
     upstream.pass('probe');
     const other = upstream.at('probe');
     expect(other).not.toBe('a1');
-    upstream.ends('probe', ok);
+    upstream.ends('probe', okOutcome);
     expect(upstream.take().slice(-2)).toEqual(['abort probe at a1: abandoned', 'deliver probe']);
     upstream.nowMs += limits.probePauseMs;
     expect(isDueAgain(upstream)).toBe(true);
@@ -227,8 +233,8 @@ describe('probe', () => {
 
   it('a probe is ignored when a new incarnation has replaced its instance', () => {
     const upstream = probing();
-    upstream.know([{ ...instance('a1'), incarnation: 'i2' }, instance('a2'), instance('a3')]);
-    upstream.ends('probe', failed);
+    upstream.know([{ ...testInstance('a1'), incarnation: 'i2' }, testInstance('a2'), testInstance('a3')]);
+    upstream.ends('probe', failedOutcome);
     const { breaker, recent, inFlight } = upstream.endpoint('a1');
     expect([breaker.state, recent.bad, inFlight]).toEqual(['closed', 0, 0]);
     expect(upstream.take()).toEqual(['backing-off probe']);
@@ -236,14 +242,14 @@ describe('probe', () => {
 
   it('a probe closes the breaker even if the instance has begun to drain', () => {
     const upstream = probing();
-    upstream.know([instance('a1', 'draining'), instance('a2'), instance('a3')]);
-    upstream.ends('probe', ok);
+    upstream.know([testInstance('a1', 'draining'), testInstance('a2'), testInstance('a3')]);
+    upstream.ends('probe', okOutcome);
     expect(upstream.endpoint('a1').breaker.state).toBe('closed');
     expect(new Set(upstream.serve(20))).toEqual(new Set(['a2', 'a3']));
   });
 
   it('a probe is sent once to each of several ejected instances', () => {
-    const upstream = new Upstream(instances('a1', 'a2', 'a3', 'a4'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3', 'a4'));
     upstream.eject('a1');
     upstream.eject('a2');
     upstream.nowMs = 10_000;

@@ -2,19 +2,19 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
   brokenConnectionOutcome,
-  failed,
-  instances,
-  ok,
-  refused,
-  type UnderTest,
-  Upstream,
+  failedOutcome,
+  okOutcome,
+  refusedOutcome,
+  TestUpstream,
+  type TestUpstreamOptions,
+  testInstances,
 } from '../testing/upstream.ts';
 
 /** Returns an upstream at its in-flight limit: each instance has one call, named after the instance. */
-function full(ids: readonly string[], options: UnderTest = {}): Upstream {
-  const upstream = new Upstream([], { balance: 'round-robin', inFlightMax: 1, ...options });
+function full(ids: readonly string[], options: TestUpstreamOptions = {}): TestUpstream {
+  const upstream = new TestUpstream([], { balance: 'round-robin', inFlightMax: 1, ...options });
   for (const [index, id] of ids.entries()) {
-    upstream.know(instances(...ids.slice(0, index + 1)));
+    upstream.know(testInstances(...ids.slice(0, index + 1)));
     upstream.call(id, { idempotent: true, timeoutMs: 60_000 });
     expect(upstream.take()).toEqual([`send ${id} to ${id} attempt 1`]);
   }
@@ -23,7 +23,7 @@ function full(ids: readonly string[], options: UnderTest = {}): Upstream {
 
 describe('in-flight limit', () => {
   it('the in-flight limit applies per instance and exempts streams', () => {
-    const upstream = new Upstream(instances('a1', 'a2'), { balance: 'p2c', inFlightMax: 3 });
+    const upstream = new TestUpstream(testInstances('a1', 'a2'), { balance: 'p2c', inFlightMax: 3 });
     for (let index = 0; index < 10; index++) upstream.call(`x${index}`);
     expect([upstream.inFlight('a1'), upstream.inFlight('a2')]).toEqual([3, 3]);
     expect(upstream.core.queued).toBe(4);
@@ -36,31 +36,31 @@ describe('in-flight limit', () => {
   });
 
   it('counts a stream marked isCounted, without treating its silence as a stall', () => {
-    const upstream = new Upstream(instances('a1'), { balance: 'p2c', inFlightMax: 1 });
+    const upstream = new TestUpstream(testInstances('a1'), { balance: 'p2c', inFlightMax: 1 });
     upstream.call('perhaps', { isStream: true, isCounted: true, timeoutMs: 60_000 });
     upstream.call('x');
     upstream.nowMs = 100;
     expect([upstream.inFlight('a1'), upstream.core.queued]).toEqual([1, 1]);
     expect(upstream.endpoint('a1').silentMs(upstream.nowMs)).toBe(0);
     upstream.commits('perhaps');
-    upstream.ends('perhaps', ok);
+    upstream.ends('perhaps', okOutcome);
     expect([upstream.inFlight('a1'), upstream.core.queued]).toEqual([1, 0]);
   });
 
   it('counts an upgrade request until it becomes a stream', () => {
-    const upstream = new Upstream(instances('a1'), { balance: 'p2c', inFlightMax: 1 });
+    const upstream = new TestUpstream(testInstances('a1'), { balance: 'p2c', inFlightMax: 1 });
     upstream.call('upgrade', { becomesStream: true, timeoutMs: 60_000 });
     upstream.call('x');
     upstream.take();
     upstream.commits('upgrade');
     expect(upstream.take()).toContain('send x to a1 attempt 1');
     expect([upstream.inFlight('a1'), upstream.endpoint('a1').streams]).toEqual([1, 1]);
-    upstream.ends('upgrade', ok);
+    upstream.ends('upgrade', okOutcome);
     expect([upstream.inFlight('a1'), upstream.endpoint('a1').streams]).toEqual([1, 0]);
   });
 
   it('the in-flight limit is 256 by default, as is the length of the queue', () => {
-    const upstream = new Upstream(instances('a1'));
+    const upstream = new TestUpstream(testInstances('a1'));
     for (let index = 0; index < 256 + 256; index++) upstream.call(`x${index}`);
     expect([upstream.inFlight('a1'), upstream.core.queued]).toEqual([256, 256]);
     upstream.take();
@@ -71,7 +71,7 @@ describe('in-flight limit', () => {
   it('sends a call to the instance that has capacity', () => {
     const upstream = full(['a1', 'a2', 'a3']);
     for (const id of ['a2', 'a1', 'a3']) {
-      upstream.ends(id, ok);
+      upstream.ends(id, okOutcome);
       upstream.take();
       upstream.call(id, { timeoutMs: 60_000 });
       expect(upstream.take()).toEqual([`send ${id} to ${id} attempt 1`]);
@@ -84,9 +84,9 @@ describe('queue', () => {
     const upstream = full(['a1', 'a2']);
     for (const name of ['x', 'y', 'z']) upstream.call(name);
     expect(upstream.take()).toEqual(['queued x', 'queued y', 'queued z']);
-    upstream.ends('a2', ok);
-    upstream.ends('a1', ok);
-    upstream.ends('x', ok);
+    upstream.ends('a2', okOutcome);
+    upstream.ends('a1', okOutcome);
+    upstream.ends('x', okOutcome);
     expect(upstream.take()).toEqual([
       'deliver a2',
       'send x to a2 attempt 1',
@@ -121,7 +121,7 @@ describe('queue', () => {
       upstream.call('refused');
       expect(upstream.get('refused').state).toBe('ended');
       expect(upstream.core.queued).toBe(queueLengthMax);
-      upstream.ends('a1', ok);
+      upstream.ends('a1', okOutcome);
       upstream.call('later');
       expect(upstream.get('later').state).toBe(queueLengthMax === 0 ? 'sending' : 'queued');
     }
@@ -133,8 +133,8 @@ describe('queue', () => {
     upstream.cancel('y');
     upstream.call('z');
     expect(upstream.take()).toEqual(['queued x', 'queued y', 'fail y: cancelled, gave up', 'queued z']);
-    upstream.ends('a1', ok);
-    upstream.ends('x', ok);
+    upstream.ends('a1', okOutcome);
+    upstream.ends('x', okOutcome);
     expect(upstream.take().slice(1)).toEqual([
       'send x to a1 attempt 1',
       'deliver x',
@@ -149,7 +149,7 @@ describe('queue', () => {
     upstream.pass('x');
     // The timer of `y` has not fired yet.
     upstream.nowMs = 150;
-    upstream.ends('a1', ok);
+    upstream.ends('a1', okOutcome);
     expect(upstream.take().slice(2)).toEqual([
       'fail x: deadline_exceeded, a did not respond within 100 ms.',
       'deliver a1',
@@ -159,12 +159,12 @@ describe('queue', () => {
   });
 
   it.each([
-    ['a call is cancelled', (upstream: Upstream) => upstream.cancel('a1')],
-    ['an attempt fails', (upstream: Upstream) => upstream.ends('a1', failed)],
-    ['an instance is added', (upstream: Upstream) => upstream.know(instances('a1', 'a2'))],
+    ['a call is cancelled', (upstream: TestUpstream) => upstream.cancel('a1')],
+    ['an attempt fails', (upstream: TestUpstream) => upstream.ends('a1', failedOutcome)],
+    ['an instance is added', (upstream: TestUpstream) => upstream.know(testInstances('a1', 'a2'))],
     [
       'a deadline passes',
-      (upstream: Upstream) => {
+      (upstream: TestUpstream) => {
         upstream.nowMs = 60_000;
         upstream.wake('a1');
       },
@@ -177,7 +177,10 @@ describe('queue', () => {
   });
 
   it('admits the next call when a losing hedged attempt is aborted', () => {
-    const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 1 });
+    const upstream = new TestUpstream(testInstances('a1', 'a2'), {
+      balance: 'round-robin',
+      inFlightMax: 1,
+    });
     upstream.call('hedged', { idempotent: true, hedge: true });
     const first = upstream.at('hedged');
     upstream.pass('hedged');
@@ -217,7 +220,7 @@ describe('queue', () => {
 
   it('the queue is not blocked by a retry that only some instances may take', () => {
     const upstream = full(['a1', 'a2']);
-    upstream.ends('a1', failed);
+    upstream.ends('a1', failedOutcome);
     upstream.call('in between', { timeoutMs: 60_000 });
     upstream.pass('a1');
     upstream.call('x');
@@ -229,16 +232,16 @@ describe('queue', () => {
       'queued x',
       'queued y',
     ]);
-    upstream.ends('in between', ok);
+    upstream.ends('in between', okOutcome);
     expect(upstream.take()).toEqual(['deliver in between', 'send x to a1 attempt 1']);
-    upstream.ends('a2', ok);
+    upstream.ends('a2', okOutcome);
     expect(upstream.take()).toEqual(['deliver a2', 'send a1 to a2 attempt 2']);
     expect(upstream.core.queued).toBe(1);
   });
 
   it('returns the outcome of an earlier attempt when a retry times out in the queue', () => {
     for (const [outcome, ending] of [
-      [failed, 'deliver a1'],
+      [failedOutcome, 'deliver a1'],
       [brokenConnectionOutcome, 'fail a1: unavailable, broke off'],
     ] as const) {
       const upstream = full(['a1', 'a2']);
@@ -251,13 +254,16 @@ describe('queue', () => {
   });
 
   it('admits queued calls before a new one when the backoff of an instance ends', () => {
-    const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 1 });
+    const upstream = new TestUpstream(testInstances('a1', 'a2'), {
+      balance: 'round-robin',
+      inFlightMax: 1,
+    });
     for (let index = 0; upstream.at('x') !== 'a1'; index++) {
-      if (index > 0) upstream.ends('x', ok);
+      if (index > 0) upstream.ends('x', okOutcome);
       upstream.call('x', { timeoutMs: 60_000 });
     }
     // The call is refused and retried, so a1 is skipped for 250 ms and a2 is full.
-    upstream.ends('x', refused);
+    upstream.ends('x', refusedOutcome);
     expect(upstream.at('x')).toBe('a2');
     upstream.nowMs += 100;
     upstream.call('early');
@@ -266,17 +272,20 @@ describe('queue', () => {
     upstream.nowMs += limits.unreachableBaseMs - 100;
     upstream.call('new');
     expect(upstream.take()).toEqual(['send early to a1 attempt 1', 'queued new']);
-    upstream.ends('early', ok);
+    upstream.ends('early', okOutcome);
     expect(upstream.take()).toEqual(['deliver early', 'send second to a1 attempt 1']);
   });
 
   it('checks for capacity once more before it rejects a call that waited too long', () => {
-    const upstream = new Upstream(instances('a1', 'a2'), { balance: 'round-robin', inFlightMax: 1 });
+    const upstream = new TestUpstream(testInstances('a1', 'a2'), {
+      balance: 'round-robin',
+      inFlightMax: 1,
+    });
     for (let index = 0; upstream.at('x') !== 'a1'; index++) {
-      if (index > 0) upstream.ends('x', ok);
+      if (index > 0) upstream.ends('x', okOutcome);
       upstream.call('x', { timeoutMs: 60_000 });
     }
-    upstream.ends('x', refused);
+    upstream.ends('x', refusedOutcome);
     upstream.call('waits');
     upstream.take();
     upstream.nowMs = limits.queueWaitMs;
@@ -287,11 +296,11 @@ describe('queue', () => {
 
 describe('calls waiting for service discovery', () => {
   it('drops a call that is cancelled during the lookup', () => {
-    const upstream = new Upstream(undefined);
+    const upstream = new TestUpstream(undefined);
     upstream.call('x');
     upstream.call('y');
     upstream.cancel('x');
-    upstream.know(instances('a1'));
+    upstream.know(testInstances('a1'));
     expect(upstream.take()).toEqual([
       'looking-up x',
       'looking-up y',
@@ -301,10 +310,10 @@ describe('calls waiting for service discovery', () => {
   });
 
   it('does not send a call whose deadline has passed or whose timeout is 0', () => {
-    const upstream = new Upstream(undefined);
+    const upstream = new TestUpstream(undefined);
     upstream.call('x', { timeoutMs: 100 });
     upstream.nowMs = 100;
-    upstream.know(instances('a1'));
+    upstream.know(testInstances('a1'));
     upstream.call('y', { timeoutMs: 0 });
     expect(upstream.take()).toEqual([
       'looking-up x',
@@ -314,9 +323,9 @@ describe('calls waiting for service discovery', () => {
   });
 
   it('queues the calls that exceed capacity once the lookup completes', () => {
-    const upstream = new Upstream(undefined, { balance: 'round-robin', inFlightMax: 1 });
+    const upstream = new TestUpstream(undefined, { balance: 'round-robin', inFlightMax: 1 });
     for (const name of ['x', 'y']) upstream.call(name);
-    upstream.know(instances('a1'));
+    upstream.know(testInstances('a1'));
     expect(upstream.take().slice(2)).toEqual(['send x to a1 attempt 1', 'queued y']);
   });
 });

@@ -4,7 +4,7 @@ import type { AttemptTimeout } from './attempt-timeout.ts';
 import type { RetryBudget } from './budget.ts';
 import type { Call } from './call.ts';
 import type { Outcome } from './events.ts';
-import type { Fleet, TargetAvailability } from './fleet.ts';
+import type { InstanceSelector, TargetAvailability } from './fleet.ts';
 import { isUnkeyedWrite } from './repeatability.ts';
 import { mayResendWhileInFlight, mayRetry, provablyUnsent } from './retry.ts';
 
@@ -13,11 +13,11 @@ import { mayResendWhileInFlight, mayRetry, provablyUnsent } from './retry.ts';
  * and at an instance that has not had it. A granted retry has been charged to the budget.
  */
 export class RetryPolicy {
-  readonly #fleet: Fleet;
+  readonly #fleet: InstanceSelector;
   readonly #budget: RetryBudget;
   #attemptsMax = 0;
 
-  constructor(fleet: Fleet, budget: RetryBudget, attemptsMax: number = limits.attemptsMax) {
+  constructor(fleet: InstanceSelector, budget: RetryBudget, attemptsMax: number = limits.attemptsMax) {
     this.#fleet = fleet;
     this.#budget = budget;
     this.attemptsMax = attemptsMax;

@@ -3,16 +3,16 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import {
   brokenConnectionOutcome,
-  failed,
-  instance,
-  instances,
-  limited,
-  ok,
-  overloaded,
-  refused,
-  target,
-  Upstream,
-  unsendable,
+  failedOutcome,
+  okOutcome,
+  overloadedOutcome,
+  rateLimitedOutcome,
+  refusedOutcome,
+  TestUpstream,
+  targetInLine,
+  testInstance,
+  testInstances,
+  unsendableOutcome,
 } from '../testing/upstream.ts';
 import type { Outcome } from './events.ts';
 
@@ -23,16 +23,16 @@ const tooLarge: Outcome = {
 
 describe('retry', () => {
   it('retries an unsent request at once on another instance, even if not idempotent', () => {
-    const upstream = new Upstream([instance('a1'), instance('a2')]);
+    const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')]);
     upstream.call('x');
-    const first = target(upstream.take()[0]);
-    upstream.ends('x', refused);
+    const first = targetInLine(upstream.take()[0]);
+    upstream.ends('x', refusedOutcome);
     const [line] = upstream.take();
     expect(line).toBe(`send x to ${first === 'a1' ? 'a2' : 'a1'} attempt 2`);
   });
 
   it('never repeats what may have been executed unless the call is idempotent', () => {
-    const upstream = new Upstream([instance('a1'), instance('a2')]);
+    const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')]);
     upstream.call('x');
     upstream.take();
     upstream.ends('x', brokenConnectionOutcome);
@@ -40,19 +40,19 @@ describe('retry', () => {
   });
 
   it('repeats an idempotent call on another instance after a backoff', () => {
-    const upstream = new Upstream([instance('a1'), instance('a2')]);
+    const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')]);
     upstream.call('x', { idempotent: true });
-    const first = target(upstream.take()[0]);
+    const first = targetInLine(upstream.take()[0]);
     upstream.ends('x', brokenConnectionOutcome);
     expect(upstream.take()).toEqual(['backing-off x']);
     upstream.pass('x');
-    const second = target(upstream.take()[0]);
+    const second = targetInLine(upstream.take()[0]);
     expect(second).not.toBe('');
     expect(second).not.toBe(first);
   });
 
   it('retries an idempotent call on overload, and delivers the last response if all fail', () => {
-    const upstream = new Upstream([instance('a1'), instance('a2')]);
+    const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')]);
     upstream.call('x', { idempotent: true });
     upstream.ends('x', { type: 'answered', verdict: 'overloaded' });
     upstream.pass('x');
@@ -64,35 +64,35 @@ describe('retry', () => {
   });
 
   it('delivers an error response when the call is not retryable or has no attempts left', () => {
-    const upstream = new Upstream(['a1', 'a2', 'a3', 'a4'].map((id) => instance(id)));
+    const upstream = new TestUpstream(['a1', 'a2', 'a3', 'a4'].map((id) => testInstance(id)));
     upstream.call('once');
     upstream.take();
-    upstream.ends('once', failed);
+    upstream.ends('once', failedOutcome);
     expect(upstream.take()).toEqual(['deliver once']);
     upstream.call('x', { idempotent: true });
     for (let attempt = 1; attempt < limits.attemptsMax; attempt++) {
-      upstream.ends('x', failed);
+      upstream.ends('x', failedOutcome);
       upstream.pass('x');
     }
     upstream.take();
-    upstream.ends('x', failed);
+    upstream.ends('x', failedOutcome);
     expect(upstream.take()).toEqual(['deliver x']);
     expect(upstream.get('x').answered?.number).toBe(limits.attemptsMax);
   });
 
   it('tries no instance twice, and three at most', () => {
-    const upstream = new Upstream(['a1', 'a2', 'a3', 'a4', 'a5'].map((id) => instance(id)));
+    const upstream = new TestUpstream(['a1', 'a2', 'a3', 'a4', 'a5'].map((id) => testInstance(id)));
     upstream.call('x');
-    upstream.ends('x', refused);
-    upstream.ends('x', refused);
-    upstream.ends('x', refused);
+    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', refusedOutcome);
+    upstream.ends('x', refusedOutcome);
     const lines = upstream.take();
-    expect(new Set(lines.slice(0, 3).map(target)).size).toBe(3);
+    expect(new Set(lines.slice(0, 3).map(targetInLine)).size).toBe(3);
     expect(lines[3]).toBe('fail x: unavailable, refused');
   });
 
   it('starts no attempt after the deadline', () => {
-    const upstream = new Upstream([instance('a1'), instance('a2')]);
+    const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')]);
     upstream.call('x', { idempotent: true });
     upstream.ends('x', brokenConnectionOutcome);
     upstream.take();
@@ -102,17 +102,20 @@ describe('retry', () => {
   });
 
   it('retries all calls in flight at a lost instance on another one', () => {
-    const upstream = new Upstream([instance('a1'), instance('a2')], { balance: 'p2c', inFlightMax: 400 });
+    const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')], {
+      balance: 'p2c',
+      inFlightMax: 400,
+    });
     for (let index = 0; index < 400; index++) upstream.call(`x${index}`, { idempotent: true });
     for (let index = 0; index < 400; index++) {
-      if (upstream.at(`x${index}`) === 'a1') upstream.ends(`x${index}`, refused);
+      if (upstream.at(`x${index}`) === 'a1') upstream.ends(`x${index}`, refusedOutcome);
     }
     expect(upstream.take().filter((line) => line.startsWith('fail'))).toEqual([]);
   });
 
   it('retries within its budget, which fills with time and with calls', () => {
     // Instances are picked at random, so that neither fails more than the other.
-    const upstream = new Upstream([instance('a1'), instance('a2')], 'least-in-flight');
+    const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')], 'least-in-flight');
     const retriesOf = (calls: number, everyMs: number): number => {
       let retries = 0;
       for (let index = 0; index < calls; index++) {
@@ -122,7 +125,7 @@ describe('retry', () => {
         if (upstream.get('x').state === 'ended') continue;
         retries += 1;
         upstream.pass('x');
-        upstream.ends('x', ok);
+        upstream.ends('x', okOutcome);
       }
       return retries;
     };
@@ -144,7 +147,7 @@ describe('retry', () => {
   it('backs off for a random time below a growing ceiling', () => {
     const delays: number[] = [];
     for (let seed = 0; seed < 200; seed++) {
-      const upstream = new Upstream([instance('a1'), instance('a2')], { seed });
+      const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')], { seed });
       upstream.call('x', { idempotent: true });
       upstream.ends('x', brokenConnectionOutcome);
       delays.push(upstream.get('x').wakeAtMs - upstream.nowMs);
@@ -157,14 +160,14 @@ describe('retry', () => {
 
   it.each([
     ['a transport failure', brokenConnectionOutcome, true],
-    ['an error of the instance', failed, true],
-    ['an overloaded instance', overloaded, true],
-    ['a rate-limit response', limited, true],
-    ['a request that cannot be sent', unsendable, false],
+    ['an error of the instance', failedOutcome, true],
+    ['an overloaded instance', overloadedOutcome, true],
+    ['a rate-limit response', rateLimitedOutcome, true],
+    ['a request that cannot be sent', unsendableOutcome, false],
     ['an oversized response', tooLarge, false],
-    ['a success', ok, false],
+    ['a success', okOutcome, false],
   ] as const)('decides whether to retry an idempotent call after %s', (_, outcome, isRepeated) => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     upstream.call('x', { idempotent: true });
     upstream.ends('x', outcome);
     expect(upstream.get('x').state).toBe(isRepeated ? 'backing-off' : 'ended');
@@ -175,21 +178,27 @@ describe('retry', () => {
     [2, 2],
     [100, limits.attemptsMax],
   ])('with attemptsMax %d makes %d attempts', (attemptsMax, sent) => {
-    const upstream = new Upstream(instances('a1', 'a2', 'a3', 'a4', 'a5'), { attemptsMax });
-    upstream.serve(1, { a1: refused, a2: refused, a3: refused, a4: refused, a5: refused });
+    const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3', 'a4', 'a5'), { attemptsMax });
+    upstream.serve(1, {
+      a1: refusedOutcome,
+      a2: refusedOutcome,
+      a3: refusedOutcome,
+      a4: refusedOutcome,
+      a5: refusedOutcome,
+    });
     expect(upstream.take().filter((line) => line.startsWith('send'))).toHaveLength(sent);
   });
 
   it('retries only unsent requests while handling a request that is itself a retry', () => {
-    const upstream = new Upstream(instances('a1', 'a2', 'a3'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3'));
     const within = { idempotent: true, isWithinRetry: true };
     upstream.call('x', within);
     upstream.call('y', within);
     upstream.call('z', within);
     upstream.take();
-    upstream.ends('x', failed);
+    upstream.ends('x', failedOutcome);
     upstream.ends('y', brokenConnectionOutcome);
-    upstream.ends('z', refused);
+    upstream.ends('z', refusedOutcome);
     expect(upstream.take()).toEqual([
       'deliver x',
       'fail y: unavailable, broke off',
@@ -198,55 +207,55 @@ describe('retry', () => {
   });
 
   it('charges the budget for an unsent request only if the retry goes to a failing instance', () => {
-    const upstream = new Upstream(instances('a1', 'a2', 'a3'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3'));
     upstream.serve(1);
     upstream.nowMs = 10_000;
     while (upstream.core.budget.spend(upstream.nowMs));
     upstream.call('x');
     const first = upstream.at('x');
-    upstream.ends('x', refused);
+    upstream.ends('x', refusedOutcome);
     const second = upstream.at('x');
     expect(new Set([first, second]).size).toBe(2);
-    upstream.ends('x', refused);
+    upstream.ends('x', refusedOutcome);
     expect(upstream.at('x')).not.toBe(second);
-    upstream.ends('x', ok);
+    upstream.ends('x', okOutcome);
     upstream.take();
     // Two instances are in backoff now, so after another refusal only they remain.
     upstream.call('y');
-    upstream.ends('y', refused);
+    upstream.ends('y', refusedOutcome);
     expect(upstream.take().at(-1)).toBe('fail y: unavailable, refused');
     upstream.nowMs += 100;
     upstream.call('z');
-    upstream.ends('z', refused);
+    upstream.ends('z', refusedOutcome);
     expect(upstream.take().at(-1)).toMatch(/^send z to a\d attempt 2$/);
   });
 
   it('sets mayHaveExecuted if any attempt may have been executed', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     upstream.call('x', { idempotent: true });
     upstream.ends('x', brokenConnectionOutcome);
     upstream.pass('x');
-    upstream.ends('x', refused);
+    upstream.ends('x', refusedOutcome);
     expect(upstream.failures.at(-1)).toMatchObject({ code: 'unavailable', mayHaveExecuted: true });
-    const fresh = new Upstream(instances('a1'));
+    const fresh = new TestUpstream(testInstances('a1'));
     fresh.call('y', { idempotent: true });
-    fresh.ends('y', refused);
+    fresh.ends('y', refusedOutcome);
     expect(fresh.failures).toEqual([expect.objectContaining({ mayHaveExecuted: false })]);
   });
 
   it('delivers the response of an earlier attempt when the last one was never sent', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     upstream.call('x', { idempotent: true });
-    upstream.ends('x', failed);
+    upstream.ends('x', failedOutcome);
     upstream.pass('x');
     upstream.take();
-    upstream.ends('x', refused);
+    upstream.ends('x', refusedOutcome);
     expect(upstream.take()).toEqual(['deliver x']);
     expect(upstream.get('x').answered?.number).toBe(1);
   });
 
   it('ignores an early wake-up during backoff, and can be cancelled there', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     upstream.call('x', { idempotent: true });
     upstream.ends('x', brokenConnectionOutcome);
     upstream.nowMs = upstream.get('x').wakeAtMs - 0.001;
@@ -259,14 +268,14 @@ describe('retry', () => {
 
   it('returns the last outcome when all other instances are removed during the backoff', () => {
     for (const [outcome, ending] of [
-      [failed, 'deliver x'],
+      [failedOutcome, 'deliver x'],
       [brokenConnectionOutcome, 'fail x: unavailable, broke off'],
     ] as const) {
-      const upstream = new Upstream(instances('a1', 'a2'));
+      const upstream = new TestUpstream(testInstances('a1', 'a2'));
       upstream.call('x', { idempotent: true });
       const at = upstream.at('x') as string;
       upstream.ends('x', outcome);
-      upstream.know(instances(at));
+      upstream.know(testInstances(at));
       upstream.pass('x');
       expect(upstream.take().at(-1)).toBe(ending);
     }

@@ -1,21 +1,22 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { countPicks } from '../testing/endpoints.ts';
-import { instance, instances, Upstream } from '../testing/upstream.ts';
+import { TestUpstream, testInstance, testInstances } from '../testing/upstream.ts';
 
 const warm = ['a1', 'a2', 'a3'];
 
 /** Three warm instances that a fourth has just joined. */
-function joined(balance: 'p2c' | 'round-robin' | 'least-in-flight' = 'round-robin'): Upstream {
-  const upstream = new Upstream(instances(...warm), balance);
+function joined(balance: 'p2c' | 'round-robin' | 'least-in-flight' = 'round-robin'): TestUpstream {
+  const upstream = new TestUpstream(testInstances(...warm), balance);
   upstream.serve(100);
   upstream.nowMs = joinedAtMs;
-  upstream.know(instances(...warm, 'new'));
+  upstream.know(testInstances(...warm, 'new'));
   return upstream;
 }
 
 const joinedAtMs = limits.slowStartMs;
-const appetite = (upstream: Upstream, id: string): number => upstream.endpoint(id).appetite(upstream.nowMs);
+const appetite = (upstream: TestUpstream, id: string): number =>
+  upstream.endpoint(id).appetite(upstream.nowMs);
 
 describe('slow start', () => {
   it('ramps a new instance from 10 % to its full share in five seconds', () => {
@@ -46,37 +47,41 @@ describe('slow start', () => {
   );
 
   it('slow start does not apply when no instance is warm', () => {
-    const upstream = new Upstream(instances('a1', 'a2'));
+    const upstream = new TestUpstream(testInstances('a1', 'a2'));
     expect([appetite(upstream, 'a1'), appetite(upstream, 'a2')]).toEqual([1, 1]);
-    const swapped = new Upstream(instances('a1'));
-    swapped.know(instances('b1', 'b2'));
+    const swapped = new TestUpstream(testInstances('a1'));
+    swapped.know(testInstances('b1', 'b2'));
     expect([appetite(swapped, 'b1'), appetite(swapped, 'b2')]).toEqual([1, 1]);
   });
 
   it('slow start does not apply to instances that appear one by one at startup', () => {
-    const upstream = new Upstream(instances('a1'));
+    const upstream = new TestUpstream(testInstances('a1'));
     upstream.nowMs = limits.slowStartMs - 1;
-    upstream.know(instances('a1', 'a2'));
-    upstream.know(instances('a1', 'a2', 'a3'));
+    upstream.know(testInstances('a1', 'a2'));
+    upstream.know(testInstances('a1', 'a2', 'a3'));
     const turns = upstream.serve(6);
     expect(turns.slice(0, 3).sort()).toEqual(['a1', 'a2', 'a3']);
     expect(turns.slice(3).sort()).toEqual(['a1', 'a2', 'a3']);
   });
 
   it.each([
-    ['becomes ready', [instance('a1'), instance('late', 'starting')], [instance('a1'), instance('late')]],
+    [
+      'becomes ready',
+      [testInstance('a1'), testInstance('late', 'starting')],
+      [testInstance('a1'), testInstance('late')],
+    ],
     [
       'is given weight',
-      [instance('a1'), instance('late', 'ready', 0)],
-      [instance('a1'), instance('late', 'ready')],
+      [testInstance('a1'), testInstance('late', 'ready', 0)],
+      [testInstance('a1'), testInstance('late', 'ready')],
     ],
     [
       'is started again',
-      instances('a1', 'late'),
-      [instance('a1'), { ...instance('late'), incarnation: 'i2' }],
+      testInstances('a1', 'late'),
+      [testInstance('a1'), { ...testInstance('late'), incarnation: 'i2' }],
     ],
   ] as const)('slow start begins when an instance %s', (_, before, after) => {
-    const upstream = new Upstream(before);
+    const upstream = new TestUpstream(before);
     upstream.nowMs = 60_000;
     upstream.know(after);
     expect(appetite(upstream, 'late')).toBe(limits.slowStartMin);
@@ -86,12 +91,12 @@ describe('slow start', () => {
   it('slow start does not restart when another instance joins the list', () => {
     const upstream = joined();
     upstream.nowMs = joinedAtMs + 2_500;
-    upstream.know(instances(...warm, 'new', 'newer'));
+    upstream.know(testInstances(...warm, 'new', 'newer'));
     expect([appetite(upstream, 'new'), appetite(upstream, 'newer')]).toEqual([0.5, 0.1]);
   });
 
   it('slow start begins for an instance that is restored', () => {
-    const upstream = new Upstream(instances(...warm));
+    const upstream = new TestUpstream(testInstances(...warm));
     upstream.eject('a1');
     upstream.nowMs = upstream.endpoint('a1').breaker.probeAtMs;
     upstream.serve(1, {}, { idempotent: true });
@@ -100,9 +105,9 @@ describe('slow start', () => {
   });
 
   it('multiplies the ramp by the relative weight of the instance', () => {
-    const upstream = new Upstream([instance('a1', 'ready', 4)]);
+    const upstream = new TestUpstream([testInstance('a1', 'ready', 4)]);
     upstream.nowMs = joinedAtMs;
-    upstream.know([instance('a1', 'ready', 4), instance('a2', 'ready', 2)]);
+    upstream.know([testInstance('a1', 'ready', 4), testInstance('a2', 'ready', 2)]);
     upstream.nowMs += 2_500;
     expect(appetite(upstream, 'a2')).toBe(0.25);
   });

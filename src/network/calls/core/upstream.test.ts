@@ -1,40 +1,47 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { brokenConnectionOutcome, instance, ok, refused, target, Upstream } from '../testing/upstream.ts';
+import {
+  brokenConnectionOutcome,
+  okOutcome,
+  refusedOutcome,
+  TestUpstream,
+  targetInLine,
+  testInstance,
+} from '../testing/upstream.ts';
 import type { Outcome } from './events.ts';
 
 describe('upstream', () => {
   it('sends a call to a ready instance and delivers its response', () => {
-    const upstream = new Upstream([instance('a1')]);
+    const upstream = new TestUpstream([testInstance('a1')]);
     upstream.call('x');
-    upstream.ends('x', ok);
+    upstream.ends('x', okOutcome);
     expect(upstream.take()).toEqual(['send x to a1 attempt 1', 'deliver x']);
     expect(upstream.inFlight('a1')).toBe(0);
   });
 
   it('fails at once with unavailable when no instance is registered', () => {
-    const upstream = new Upstream([]);
+    const upstream = new TestUpstream([]);
     upstream.call('x');
     expect(upstream.take()).toEqual(['fail x: unavailable, No instance of a is registered and ready.']);
   });
 
   it('fails at once when the service cannot be looked up', () => {
-    const upstream = new Upstream(undefined);
+    const upstream = new TestUpstream(undefined);
     upstream.unreachable('no registry answers');
     upstream.call('x');
     expect(upstream.take()).toEqual(['fail x: unavailable, a cannot be looked up: no registry answers']);
   });
 
   it('waits while a service is looked up for the first time', () => {
-    const upstream = new Upstream(undefined);
+    const upstream = new TestUpstream(undefined);
     upstream.call('x');
     upstream.call('y');
     expect(upstream.take()).toEqual(['looking-up x', 'looking-up y']);
     upstream.nowMs = 1_000;
     upstream.wake('x');
     upstream.nowMs = 10;
-    upstream.know([instance('a1')]);
+    upstream.know([testInstance('a1')]);
     expect(upstream.take()).toEqual([
       'fail x: deadline_exceeded, a could not be looked up within 1000 ms.',
       'send y to a1 attempt 1',
@@ -42,7 +49,7 @@ describe('upstream', () => {
   });
 
   it('bounds the calls that wait to be looked up', () => {
-    const upstream = new Upstream(undefined);
+    const upstream = new TestUpstream(undefined);
     for (let index = 0; index < limits.callsWaitingMax; index++) upstream.call(`x${index}`);
     expect(upstream.take()).toHaveLength(limits.callsWaitingMax);
     upstream.call('one more');
@@ -52,11 +59,11 @@ describe('upstream', () => {
   });
 
   it('fails a call at its deadline and ignores a late response', () => {
-    const upstream = new Upstream([instance('a1')]);
+    const upstream = new TestUpstream([testInstance('a1')]);
     upstream.call('x');
     upstream.nowMs = 1_000;
     upstream.wake('x');
-    upstream.ends('x', ok);
+    upstream.ends('x', okOutcome);
     expect(upstream.take()).toEqual([
       'send x to a1 attempt 1',
       'abort x at a1: timed-out',
@@ -66,16 +73,16 @@ describe('upstream', () => {
   });
 
   it('ignores the outcome of an attempt that was replaced', () => {
-    const upstream = new Upstream([instance('a1'), instance('a2')]);
+    const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')]);
     upstream.call('x');
-    upstream.ends('x', refused);
+    upstream.ends('x', refusedOutcome);
     upstream.take();
-    upstream.ends('x', ok, 1);
+    upstream.ends('x', okOutcome, 1);
     expect(upstream.take()).toEqual([]);
   });
 
   it('aborts a cancelled call', () => {
-    const upstream = new Upstream([instance('a1')]);
+    const upstream = new TestUpstream([testInstance('a1')]);
     upstream.call('x');
     upstream.cancel('x');
     upstream.cancel('x');
@@ -87,21 +94,21 @@ describe('upstream', () => {
   });
 
   it('chooses ready instances with weight; draining ones only when there is no other', () => {
-    const upstream = new Upstream([
-      instance('ready'),
-      instance('starting', 'starting'),
-      instance('draining', 'draining'),
-      instance('weightless', 'ready', 0),
+    const upstream = new TestUpstream([
+      testInstance('ready'),
+      testInstance('starting', 'starting'),
+      testInstance('draining', 'draining'),
+      testInstance('weightless', 'ready', 0),
     ]);
     for (let index = 0; index < 20; index++) upstream.call(`x${index}`);
-    expect(new Set(upstream.take().map(target))).toEqual(new Set(['ready']));
-    upstream.know([instance('draining', 'draining'), instance('starting', 'starting')]);
+    expect(new Set(upstream.take().map(targetInLine))).toEqual(new Set(['ready']));
+    upstream.know([testInstance('draining', 'draining'), testInstance('starting', 'starting')]);
     upstream.call('y');
-    expect(upstream.take().map(target)).toEqual(['draining']);
+    expect(upstream.take().map(targetInLine)).toEqual(['draining']);
   });
 
   it('skips a refusing instance with exponential backoff, unless it is the only one', () => {
-    const upstream = new Upstream([instance('a1'), instance('a2')], 'p2c');
+    const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')], 'p2c');
     const refusedAtMs: number[] = [];
     for (let index = 0; index < 6_000; index++) {
       upstream.nowMs += 2;
@@ -109,9 +116,9 @@ describe('upstream', () => {
       upstream.call(name);
       if (upstream.at(name) === 'a1') {
         refusedAtMs.push(upstream.nowMs);
-        upstream.ends(name, refused);
+        upstream.ends(name, refusedOutcome);
       }
-      upstream.ends(name, ok);
+      upstream.ends(name, okOutcome);
       expect(upstream.take().at(-1)).toBe(`deliver ${name}`);
     }
     const pausesMs = refusedAtMs.slice(1).map((atMs, index) => atMs - (refusedAtMs[index] as number));
@@ -119,19 +126,19 @@ describe('upstream', () => {
     for (const [index, pauseMs] of pausesMs.entries()) {
       expect(pauseMs).toBeGreaterThanOrEqual(Math.min(250 * 2 ** index, limits.unreachableMaxMs));
     }
-    upstream.know([instance('a1')]);
+    upstream.know([testInstance('a1')]);
     upstream.call('alone');
-    expect(upstream.take().map(target)).toEqual(['a1']);
+    expect(upstream.take().map(targetInLine)).toEqual(['a1']);
   });
 
   it('does not send a burst to a refusing instance when the other is busy', () => {
-    const upstream = new Upstream([instance('a1'), instance('a2')], 'p2c');
+    const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')], 'p2c');
     let refusals = 0;
     for (let index = 0; index < 200; index++) {
       upstream.call(`x${index}`);
       if (upstream.at(`x${index}`) === 'a1') {
         refusals += 1;
-        upstream.ends(`x${index}`, refused);
+        upstream.ends(`x${index}`, refusedOutcome);
       }
       upstream.nowMs += 1;
     }
@@ -140,14 +147,14 @@ describe('upstream', () => {
   });
 
   it('ends every call when it is closed, and starts none', () => {
-    const upstream = new Upstream([instance('a1'), instance('a2')]);
+    const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')]);
     upstream.call('sending');
     upstream.call('backing off', { idempotent: true });
     upstream.ends('backing off', brokenConnectionOutcome);
     upstream.take();
     upstream.close();
     upstream.wake('backing off');
-    upstream.ends('sending', refused);
+    upstream.ends('sending', refusedOutcome);
     const why = 'The call of a was given up: the process is stopping.';
     expect(upstream.take()).toEqual([
       'abort sending at a1: abandoned',
@@ -158,7 +165,7 @@ describe('upstream', () => {
     expect(upstream.take()).toEqual([
       'fail too late: unavailable, No instance of a is registered and ready.',
     ]);
-    const asking = new Upstream(undefined);
+    const asking = new TestUpstream(undefined);
     asking.call('waiting');
     asking.close();
     expect(asking.take().slice(1)).toEqual([`fail waiting: cancelled, ${why}`]);
@@ -172,20 +179,20 @@ describe('upstream', () => {
 function randomHistory(seed: number): void {
   const prng = new Prng(seed);
   const ids = ['a1', 'a2', 'a3'];
-  const upstream = new Upstream(
-    ids.map((id) => instance(id)),
+  const upstream = new TestUpstream(
+    ids.map((id) => testInstance(id)),
     'p2c',
   );
   const outcomes = [
-    ok,
-    refused,
+    okOutcome,
+    refusedOutcome,
     brokenConnectionOutcome,
     { type: 'answered', verdict: 'overloaded' } as const,
   ];
   for (let index = 0; index < 100; index++) {
     upstream.nowMs += prng.below(50);
     if (prng.chance(0.5)) upstream.call(`x${index}`, { idempotent: prng.chance(0.5) });
-    if (prng.chance(0.1)) upstream.know(ids.filter(() => prng.chance(0.7)).map((id) => instance(id)));
+    if (prng.chance(0.1)) upstream.know(ids.filter(() => prng.chance(0.7)).map((id) => testInstance(id)));
     for (const [name, call] of upstream.calls) {
       if (call.state === 'ended' || prng.chance(0.5)) continue;
       if (upstream.nowMs >= call.wakeAtMs || call.attempts === 0) upstream.wake(name);

@@ -17,17 +17,17 @@ import { CallList } from './call-list.ts';
 import type { Endpoint } from './endpoint.ts';
 import type { Outcome, UpstreamEffect, UpstreamEvent, UpstreamReport } from './events.ts';
 import {
-  attemptTimedOut,
+  attemptTimeoutError,
   cancelledError,
+  deadlineExceededError,
+  lookupLimitError,
+  markMayHaveExecuted,
   noInstanceError,
-  pastDeadline,
-  perhapsExecuted,
-  tooBusy,
-  tooManyLookups,
+  tooBusyError,
 } from './failures.ts';
-import { Fleet } from './fleet.ts';
-import { fleetSettings } from './fleet-settings.ts';
-import { type EndReason, OutcomeRecorder } from './outcome-recorder.ts';
+import { InstanceSelector } from './fleet.ts';
+import { instanceSelectorSettings } from './fleet-settings.ts';
+import { type AbortCause, OutcomeRecorder } from './outcome-recorder.ts';
 import { RecentChoices } from './recent-choices.ts';
 import { provablyUnsent } from './retry.ts';
 import { RetryPolicy } from './retry-policy.ts';
@@ -45,7 +45,7 @@ type Effects<Token> = readonly UpstreamEffect<Token>[];
  */
 export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamEffect<Token>> {
   /** Observers and tests may read these four fields. */
-  readonly fleet: Fleet;
+  readonly fleet: InstanceSelector;
   readonly attemptTimeout = new AttemptTimeout();
   readonly budget = new RetryBudget();
   readonly choices = new RecentChoices();
@@ -70,8 +70,8 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     this.#service = service;
     this.#prng = new Prng(options.seed);
     this.#queue = new WaitingCalls<Token>('queued', policy.queueLengthMax ?? limits.queueLengthMax);
-    this.fleet = new Fleet({
-      ...fleetSettings(policy),
+    this.fleet = new InstanceSelector({
+      ...instanceSelectorSettings(policy),
       prng: this.#prng,
       zone: options.zone,
       report: (report) => this.#reports.push(report),
@@ -129,7 +129,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
   }
 
   #adopt(policy: UpstreamPolicy = {}): void {
-    this.fleet.adopt(fleetSettings(policy));
+    this.fleet.adopt(instanceSelectorSettings(policy));
     this.#retryPolicy.attemptsMax = policy.attemptsMax ?? limits.attemptsMax;
     this.#queue.lengthMax = policy.queueLengthMax ?? limits.queueLengthMax;
   }
@@ -153,7 +153,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     assert(call.state !== 'ended' && call.state !== 'sending', 'an attempt starts while none is under way');
     if (nowMs >= call.deadlineMs) return this.#late(call);
     if (this.#view.status === 'asking') {
-      return this.#lookups.add(call) ? this.#wait(call) : this.#fail(call, tooManyLookups(this.#service));
+      return this.#lookups.add(call) ? this.#wait(call) : this.#fail(call, lookupLimitError(this.#service));
     }
     return this.#place(call, this.fleet.choose(call, nowMs), nowMs);
   }
@@ -162,7 +162,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     if (chosen === undefined) return this.#deliverOrFail(call, noInstanceError(this.#service, this.#view));
     if (chosen !== 'busy') return [this.#send(call, chosen, nowMs)];
     if (!this.#queue.add(call))
-      return this.#deliverOrFail(call, tooBusy(this.#service, this.fleet.eligible));
+      return this.#deliverOrFail(call, tooBusyError(this.#service, this.fleet.eligible));
     call.resumeAtMs = nowMs + limits.queueWaitMs;
     return this.#wait(call);
   }
@@ -220,7 +220,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     call.resumeAtMs = nowMs + this.#prng.fraction() * ceilingMs;
     if (call.resumeAtMs < call.deadlineMs) return this.#wait(call);
     // Waiting for the deadline would gain nothing.
-    return this.#deliverOrFail(call, pastDeadline(this.#service, call));
+    return this.#deliverOrFail(call, deadlineExceededError(this.#service, call));
   }
 
   #committed(attempt: Attempt<Token>, isStream: boolean, nowMs: number): Effects<Token> {
@@ -242,7 +242,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     if (nowMs >= call.deadlineMs) {
       const isInFlight = call.first !== undefined;
       return isInFlight
-        ? this.#givenUp(call, pastDeadline(this.#service, call), 'late', nowMs)
+        ? this.#givenUp(call, deadlineExceededError(this.#service, call), 'late', nowMs)
         : this.#late(call);
     }
     if (call.state === 'sending') return this.#overdue(call, nowMs);
@@ -250,7 +250,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     if (call.state === 'backing-off') return this.#attempt(call, nowMs);
     const admitted = this.#admit(nowMs);
     if (call.state !== 'queued') return admitted;
-    return [...admitted, ...this.#deliverOrFail(call, tooBusy(this.#service, this.fleet.eligible))];
+    return [...admitted, ...this.#deliverOrFail(call, tooBusyError(this.#service, this.fleet.eligible))];
   }
 
   #overdue(call: Call<Token>, nowMs: number): Effects<Token> {
@@ -274,7 +274,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
       }
       return moves ? this.#sendInParallel(attempt, nowMs) : [];
     }
-    const error = attemptTimedOut(attempt, nowMs);
+    const error = attemptTimeoutError(attempt, nowMs);
     this.#release(attempt, nowMs);
     this.#learning.timedOut(attempt, nowMs);
     call.lastError = error;
@@ -313,7 +313,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return chosen === undefined || chosen === 'busy' ? [] : [this.#send(call, chosen, nowMs)];
   }
 
-  #givenUp(call: Call<Token>, error: HoldfastError, why: EndReason, nowMs: number): Effects<Token> {
+  #givenUp(call: Call<Token>, error: HoldfastError, why: AbortCause, nowMs: number): Effects<Token> {
     if (call.state === 'ended') return [];
     return [...this.#abandonAll(call, why, nowMs), ...this.#fail(call, error)];
   }
@@ -321,11 +321,11 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
   /** Handles a deadline with no attempt in flight. An earlier attempt's response is better than none. */
   #late(call: Call<Token>): Effects<Token> {
     return call.answered === undefined
-      ? this.#fail(call, pastDeadline(this.#service, call))
+      ? this.#fail(call, deadlineExceededError(this.#service, call))
       : this.#deliver(call);
   }
 
-  #abandonAll(call: Call<Token>, why: EndReason, nowMs: number, winner?: Attempt<Token>): Effects<Token> {
+  #abandonAll(call: Call<Token>, why: AbortCause, nowMs: number, winner?: Attempt<Token>): Effects<Token> {
     if (call.first === undefined) return [];
     return [call.first, call.second].flatMap((attempt) => {
       if (attempt === undefined || attempt === winner) return [];
@@ -390,7 +390,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
 
   #fail(call: Call<Token>, error: HoldfastError): Effects<Token> {
     this.#end(call);
-    return [{ type: 'fail', call, error: call.mayHaveExecuted ? perhapsExecuted(error) : error }];
+    return [{ type: 'fail', call, error: call.mayHaveExecuted ? markMayHaveExecuted(error) : error }];
   }
 
   #end(call: Call<Token>): void {

@@ -1,20 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import type { Instance } from '../discovery.ts';
-import { failed, instance, ok, Upstream } from '../testing/upstream.ts';
+import { failedOutcome, okOutcome, TestUpstream, testInstance } from '../testing/upstream.ts';
 
-const inZone = (zone: string, ...ids: string[]): Instance[] => ids.map((id) => ({ ...instance(id), zone }));
+const inZone = (zone: string, ...ids: string[]): Instance[] =>
+  ids.map((id) => ({ ...testInstance(id), zone }));
 
-function zoned(count: number): Upstream {
+function zoned(count: number): TestUpstream {
   const ids = (zone: string): string[] =>
     Array.from({ length: count }, (_, index) => `${zone}-${index + 1}`);
-  return new Upstream([...inZone('near', ...ids('near')), ...inZone('far', ...ids('far'))], {
+  return new TestUpstream([...inZone('near', ...ids('near')), ...inZone('far', ...ids('far'))], {
     balance: 'p2c',
     zone: 'near',
   });
 }
 
 /** Returns how many calls fail, at 100 calls per second, while all instances in the local zone fail. */
-function lostOf(upstream: Upstream, calls: number, idempotent: boolean): number {
+function lostOf(upstream: TestUpstream, calls: number, idempotent: boolean): number {
   const isNear = (id: string | undefined): boolean => id?.startsWith('near') === true;
   let lost = 0;
   for (let index = 0; index < calls; index++) {
@@ -22,7 +23,7 @@ function lostOf(upstream: Upstream, calls: number, idempotent: boolean): number 
     upstream.call('x', { idempotent });
     while (upstream.get('x').state !== 'ended') {
       if (upstream.get('x').state !== 'sending') upstream.pass('x');
-      else upstream.ends('x', isNear(upstream.at('x')) ? failed : ok);
+      else upstream.ends('x', isNear(upstream.at('x')) ? failedOutcome : okOutcome);
     }
     if (isNear(upstream.get('x').answered?.endpoint.instance.id)) lost += 1;
   }

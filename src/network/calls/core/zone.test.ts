@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Instance } from '../discovery.ts';
-import { instance, ok, refused, Upstream } from '../testing/upstream.ts';
+import { okOutcome, refusedOutcome, TestUpstream, testInstance } from '../testing/upstream.ts';
 import { Endpoint } from './endpoint.ts';
 import { preferredZone } from './zone.ts';
 
 const inZone = (zone: string | undefined, id: string, weight = 1): Instance => ({
-  ...instance(id, 'ready', weight),
+  ...testInstance(id, 'ready', weight),
   zone,
 });
 const idsOf = (endpoints: readonly Endpoint[]): string =>
@@ -48,28 +48,28 @@ describe('an upstream with zones', () => {
   const four = [inZone('a', 'a1'), inZone('a', 'a2'), inZone('b', 'b1'), inZone('b', 'b2')];
 
   it('prefers the local zone, and overflows to another only while it is full', () => {
-    const upstream = new Upstream(four, { balance: 'round-robin', zone: 'a', inFlightMax: 1 });
+    const upstream = new TestUpstream(four, { balance: 'round-robin', zone: 'a', inFlightMax: 1 });
     for (const name of ['x', 'y']) upstream.call(name);
     expect(['x', 'y'].map((name) => upstream.at(name)).sort()).toEqual(['a1', 'a2']);
     upstream.call('z');
     expect(upstream.at('z')).toMatch(/^b/);
-    upstream.ends('x', ok);
+    upstream.ends('x', okOutcome);
     upstream.call('w');
     expect(upstream.at('w')).toBe(upstream.at('x'));
   });
 
   it('retries in another zone only when no local instance is reachable', () => {
-    const upstream = new Upstream(four, { balance: 'round-robin', zone: 'a' });
+    const upstream = new TestUpstream(four, { balance: 'round-robin', zone: 'a' });
     upstream.call('x');
-    upstream.ends('x', refused);
+    upstream.ends('x', refusedOutcome);
     expect(upstream.at('x')).toMatch(/^a/);
-    upstream.ends('x', refused);
+    upstream.ends('x', refusedOutcome);
     expect(upstream.at('x')).toMatch(/^b/);
   });
 
   it('uses all zones once fewer than half of the local instances are healthy', () => {
     const near = ['a1', 'a2', 'a3'].map((id) => inZone('a', id));
-    const upstream = new Upstream([...near, ...['b1', 'b2', 'b3'].map((id) => inZone('b', id))], {
+    const upstream = new TestUpstream([...near, ...['b1', 'b2', 'b3'].map((id) => inZone('b', id))], {
       balance: 'round-robin',
       zone: 'a',
     });
@@ -81,7 +81,7 @@ describe('an upstream with zones', () => {
   });
 
   it('exposes the local instances as preferred', () => {
-    const upstream = new Upstream(four, { balance: 'round-robin', zone: 'a' });
+    const upstream = new TestUpstream(four, { balance: 'round-robin', zone: 'a' });
     expect(idsOf(upstream.core.fleet.preferred)).toBe('a1 a2');
   });
 });

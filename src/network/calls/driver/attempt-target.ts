@@ -1,7 +1,7 @@
-import { addresseeOf } from '../addressee.ts';
+import { addresseeHeaderValue } from '../addressee.ts';
 import type { Attempt } from '../core/attempt.ts';
 import type { Outcome } from '../core/events.ts';
-import { inconclusiveRefusal } from '../core/failures.ts';
+import { unknownWriteOutcomeError } from '../core/failures.ts';
 import { isUnkeyedWrite } from '../core/repeatability.ts';
 import type { Instance } from '../discovery.ts';
 import type { Exchange, Target } from './exchange.ts';
@@ -25,7 +25,7 @@ export class AttemptTarget implements Target {
   #resends = 0;
 
   constructor(driver: AttemptDriver, attempt: Attempt<Exchange>, service: string) {
-    this.addressee = addresseeOf(service, attempt.endpoint.instance);
+    this.addressee = addresseeHeaderValue(service, attempt.endpoint.instance);
     this.#driver = driver;
     this.#attempt = attempt;
 
@@ -75,7 +75,7 @@ export class AttemptTarget implements Target {
     if (this.#otherWrites().length === 0) return undefined;
     return {
       type: 'failed',
-      error: inconclusiveRefusal(this.#attempt, status),
+      error: unknownWriteOutcomeError(this.#attempt, status),
       isInconclusiveRefusal: true,
     };
   }

@@ -7,7 +7,7 @@ import type { Outcome } from '../core/events.ts';
 import type { Target } from '../driver/exchange.ts';
 import { limits } from '../limits.ts';
 import { requestFailure, transportFailure } from './failure.ts';
-import type { Pools } from './pools.ts';
+import type { ConnectionPools } from './pools.ts';
 import type { ResponseHeaders } from './response.ts';
 import { overrideResponse } from './verdict.ts';
 
@@ -32,7 +32,7 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
   /** The attempt has ended, so later events do not affect the call. */
   protected isSettled = false;
   protected isAborted = false;
-  readonly #pools: Pools;
+  readonly #pools: ConnectionPools;
   readonly #message: OutgoingMessage;
   #isDispatching = false;
   /** Part of the request may have reached the instance. */
@@ -40,7 +40,7 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
   #hasResponseBegun = false;
   #resends = 0;
 
-  constructor(pools: Pools, target: Target, message: OutgoingMessage) {
+  constructor(pools: ConnectionPools, target: Target, message: OutgoingMessage) {
     this.#pools = pools;
     this.target = target;
     this.#message = message;

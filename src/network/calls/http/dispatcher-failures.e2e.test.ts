@@ -5,9 +5,15 @@ import { Readable, Writable } from 'node:stream';
 import * as undici from 'undici';
 import { afterEach, describe, expect, it } from 'vitest';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { echo, failure, type Handler, Stage, untilCountIsStable } from '../testing/stage.ts';
+import {
+  CallsFixture,
+  echoHandler,
+  type Handler,
+  rejectionOf,
+  untilCountIsStable,
+} from '../testing/stage.ts';
 
-const stage = new Stage();
+const stage = new CallsFixture();
 
 afterEach(() => stage.clear());
 
@@ -18,7 +24,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
 describe('dispatcher retries', () => {
   it('retries a GET after a 500 and delivers only the successful response', async () => {
     const bad = await stage.http((_, response) => response.writeHead(500, { 'x-bad': '1' }).end('broken'));
-    const good = await stage.http(echo);
+    const good = await stage.http(echoHandler);
     const calls = stage.calls([bad, good], { balance: 'round-robin' });
     const dispatcher = calls.dispatcher();
     for (let index = 0; index < 4; index++) {
@@ -53,7 +59,7 @@ describe('dispatcher retries', () => {
       response.writeHead(500);
       response.write('and so on');
     });
-    const good = await stage.http(echo);
+    const good = await stage.http(echoHandler);
     const calls = stage.calls([endless, good], { balance: 'round-robin' });
     const dispatcher = calls.dispatcher();
     for (let index = 0; index < 2; index++) {
@@ -124,7 +130,7 @@ describe('dispatcher retries', () => {
     const dispatcher = stage.calls([port]).dispatcher('a', { timeoutMs: 200 });
     const { statusCode, body } = await undici.request('http://a/', { dispatcher });
     expect(statusCode).toBe(500);
-    const error = await failure(body.text());
+    const error = await rejectionOf(body.text());
     expect([error.code, error.message]).toEqual([
       'deadline_exceeded',
       'a did not end its response in time.',
@@ -172,7 +178,11 @@ describe('dispatcher retries', () => {
     await answer.body.dump();
     expect([answer.statusCode, seen]).toEqual([500, 1]);
     // Two of the three instances refuse the connection, so nothing was sent and the body is unread.
-    const [dead, dead2, good] = [await stage.freePort(), await stage.freePort(), await stage.http(echo)];
+    const [dead, dead2, good] = [
+      await stage.freePort(),
+      await stage.freePort(),
+      await stage.http(echoHandler),
+    ];
     const calls = stage.calls([dead, dead2, good], { balance: 'round-robin' });
     for (let index = 0; index < 3; index++) {
       const sent = await undici.request('http://a/', { ...options(), dispatcher: calls.dispatcher() });
@@ -230,9 +240,9 @@ describe('dispatcher errors', () => {
   ])(
     'rejects %s without counting it against the instance',
     async (_, origin, path, options, code, text) => {
-      const calls = stage.calls([await stage.http(echo)]);
+      const calls = stage.calls([await stage.http(echoHandler)]);
       const given = { origin, path, method: 'GET', ...options } as undici.Dispatcher.RequestOptions;
-      const error = await failure(calls.dispatcher().request(given));
+      const error = await rejectionOf(calls.dispatcher().request(given));
       expect([error.code, error.mayHaveExecuted]).toEqual([code, false]);
       expect(error.message).toContain(text);
       expect(calls.explain('a')[0]?.instances[0]?.use ?? 'preferred').toBe('preferred');
@@ -241,16 +251,16 @@ describe('dispatcher errors', () => {
 
   it('CONNECT and WebSocket are refused', async () => {
     const dispatcher = stage.calls([1]).dispatcher();
-    const connect = await failure(dispatcher.connect({ origin: 'http://a', path: '/' }));
+    const connect = await rejectionOf(dispatcher.connect({ origin: 'http://a', path: '/' }));
     expect(connect.code).toBe('unimplemented');
-    const upgrade = await failure(dispatcher.upgrade({ path: '/', protocol: 'websocket' }));
+    const upgrade = await rejectionOf(dispatcher.upgrade({ path: '/', protocol: 'websocket' }));
     expect(upgrade.message).toBe(
       'CONNECT and upgrades, WebSocket among them, cannot be made through calls.dispatcher().',
     );
   });
 
   it('rejects a pre-undici-8 handler, but accepts it through Dispatcher1Wrapper', async () => {
-    const dispatcher = stage.calls([await stage.http(echo)]).dispatcher();
+    const dispatcher = stage.calls([await stage.http(echoHandler)]).dispatcher();
     const options = { origin: 'http://a', path: '/old', method: 'GET' } as const;
     const paths: string[] = [];
     const ended = Promise.withResolvers<void>();
@@ -268,7 +278,7 @@ describe('dispatcher errors', () => {
   });
 
   it('cancels the call without blaming the instance when the request body throws', async () => {
-    const calls = stage.calls([await stage.http(echo)]);
+    const calls = stage.calls([await stage.http(echoHandler)]);
     const failing = [
       new Readable({
         read() {
@@ -283,7 +293,7 @@ describe('dispatcher errors', () => {
     for (const body of failing) {
       const options = { dispatcher: calls.dispatcher(), method: 'PUT', body } as const;
       const error = await undici.request('http://a/', options).then(
-        ({ body }) => failure(body.text()),
+        ({ body }) => rejectionOf(body.text()),
         (reason: unknown) => reason,
       );
       expect(error).toMatchObject({
@@ -302,20 +312,20 @@ describe('dispatcher timeouts', () => {
   it('times out after one second by default', async () => {
     const dispatcher = stage.calls([await silent()]).dispatcher();
     const startedAtMs = performance.now();
-    const error = await failure(undici.request('http://a/', { dispatcher }));
+    const error = await rejectionOf(undici.request('http://a/', { dispatcher }));
     expect(error.code).toBe('deadline_exceeded');
     expect(performance.now() - startedAtMs).toBeGreaterThanOrEqual(999);
   });
 
   it('aborts an attempt after headersTimeout and tries another instance', async () => {
-    const calls = stage.calls([await silent(), await stage.http(echo)], { balance: 'round-robin' });
+    const calls = stage.calls([await silent(), await stage.http(echoHandler)], { balance: 'round-robin' });
     const options = { dispatcher: calls.dispatcher('a', { timeoutMs: 15_000 }), headersTimeout: 400 };
     for (let index = 0; index < 2; index++) {
       const { statusCode, body } = await undici.request('http://a/', options);
       expect(statusCode).toBe(200);
       await body.dump();
     }
-    const error = await failure(
+    const error = await rejectionOf(
       undici.request('http://a/', {
         ...options,
         dispatcher: stage.calls([await silent()]).dispatcher(),
@@ -348,7 +358,7 @@ describe('dispatcher timeouts', () => {
     const { body } = await undici.request('http://a/ends', options);
     expect(await body.text()).toBe('tick'.repeat(6));
     const silent = await undici.request('http://a/never-ends', options);
-    const error = await failure(silent.body.text());
+    const error = await rejectionOf(silent.body.text());
     expect([error.code, error.message]).toEqual([
       'deadline_exceeded',
       `a-1 at 127.0.0.1:${port} began its response and then fell silent.`,

@@ -5,9 +5,9 @@ import * as undici from 'undici';
 import { afterEach, describe, expect, it } from 'vitest';
 import { after } from '../../../foundation/host/index.ts';
 import { CallContext, runInContext } from '../context.ts';
-import { echo, failure, Stage, untilCountIsStable } from '../testing/stage.ts';
+import { CallsFixture, echoHandler, rejectionOf, untilCountIsStable } from '../testing/stage.ts';
 
-const stage = new Stage();
+const stage = new CallsFixture();
 
 afterEach(() => stage.clear());
 
@@ -18,7 +18,7 @@ const megabyte = Buffer.alloc(1024 * 1024, 'holdfast');
 
 describe("undici's own functions on the dispatcher", () => {
   it('request: the host of the URL is the service', async () => {
-    const calls = stage.calls([await stage.http(echo)]);
+    const calls = stage.calls([await stage.http(echoHandler)]);
     const dispatcher = calls.dispatcher();
     const answer = await undici.request('http://a/echo?msg=hi', {
       dispatcher,
@@ -37,7 +37,7 @@ describe("undici's own functions on the dispatcher", () => {
   });
 
   it('request: accepts every header form and a query, and can return raw headers', async () => {
-    const dispatcher = stage.calls([await stage.http(echo)]).dispatcher('a');
+    const dispatcher = stage.calls([await stage.http(echoHandler)]).dispatcher('a');
     const forms: NonNullable<undici.Dispatcher.DispatchOptions['headers']>[] = [
       { 'x-one': '1', 'x-many': ['2', '3'] },
       ['x-one', '1', 'x-many', '2', 'x-many', '3'],
@@ -59,7 +59,7 @@ describe("undici's own functions on the dispatcher", () => {
 
   it('works with undici.fetch and global fetch, including redirects and forms', async () => {
     const port = await stage.http((request, response) => {
-      if (request.url !== '/old') echo(request, response);
+      if (request.url !== '/old') echoHandler(request, response);
       else response.writeHead(302, { location: 'http://a/new' }).end();
     });
     const dispatcher = stage.calls([port]).dispatcher();
@@ -79,7 +79,7 @@ describe("undici's own functions on the dispatcher", () => {
   });
 
   it('round-trips a megabyte through stream and pipeline', async () => {
-    const dispatcher = stage.calls([await stage.http(echo)]).dispatcher('a', { timeoutMs: 15_000 });
+    const dispatcher = stage.calls([await stage.http(echoHandler)]).dispatcher('a', { timeoutMs: 15_000 });
     const chunks: Buffer[] = [];
     const body = Readable.from([megabyte.subarray(0, 300_000), megabyte.subarray(300_000)]);
     await undici.stream('http://x/', { dispatcher, method: 'POST', body }, () => {
@@ -102,7 +102,7 @@ describe("undici's own functions on the dispatcher", () => {
   it('interceptors can be composed onto the dispatcher', async () => {
     const port = await stage.http((request, response) => {
       if (request.url === '/old') response.writeHead(307, { location: '/new' }).end();
-      else echo(request, response);
+      else echoHandler(request, response);
     });
     const dispatcher = stage.calls([port]).dispatcher();
     expect(dispatcher).toBeInstanceOf(undici.Dispatcher);
@@ -125,7 +125,7 @@ describe("undici's own functions on the dispatcher", () => {
   });
 
   it('carries the deadline and the trace of the request being handled', async () => {
-    const dispatcher = stage.calls([await stage.http(echo)]).dispatcher();
+    const dispatcher = stage.calls([await stage.http(echoHandler)]).dispatcher();
     const { clock, random } = stage.host;
     const traceparent = '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01';
     const context = new CallContext({ deadlineMs: clock.nowMs() + 700, attempt: 2, random, traceparent });
@@ -203,7 +203,7 @@ describe('a streamed response', () => {
     );
     const calls = stage.calls([port, port]);
     const { body } = await undici.request('http://a/', { dispatcher: calls.dispatcher() });
-    const error = await failure(body.text());
+    const error = await rejectionOf(body.text());
     expect([error.code, error.mayHaveExecuted]).toEqual(['unavailable', true]);
     expect(seen).toBe(1);
     expect(
@@ -215,7 +215,7 @@ describe('a streamed response', () => {
   });
 
   it('rejects with the error that its handler throws, without blaming the instance', async () => {
-    const calls = stage.calls([await stage.http(echo)]);
+    const calls = stage.calls([await stage.http(echoHandler)]);
     const thrown = new Error('no writable today');
     const options = { dispatcher: calls.dispatcher(), method: 'GET' } as const;
     const streaming = undici.stream('http://a/', options, () => {
@@ -241,7 +241,7 @@ describe('closing a dispatcher', () => {
     const closing = dispatcher.close().then(() => {
       isClosed = true;
     });
-    const refused = await failure(undici.request('http://a/', { dispatcher }));
+    const refused = await rejectionOf(undici.request('http://a/', { dispatcher }));
     expect([refused.code, refused.message]).toEqual(['failed_precondition', 'This dispatcher is closed.']);
     expect(isClosed).toBe(false);
     finish.resolve();
@@ -258,7 +258,7 @@ describe('closing a dispatcher', () => {
     });
     const calls = stage.calls([port]);
     const dispatcher = calls.dispatcher();
-    const own = failure(undici.request('http://a/silent', { dispatcher }));
+    const own = rejectionOf(undici.request('http://a/silent', { dispatcher }));
     await arrived.promise;
     const why = new Error('over');
     await dispatcher.destroy(why);
@@ -274,11 +274,13 @@ describe('closing a dispatcher', () => {
     const port = await stage.http(() => arrived.resolve());
     const calls = stage.calls([port]);
     const dispatcher = calls.dispatcher();
-    const own = failure(undici.request('http://a/', { dispatcher }));
+    const own = rejectionOf(undici.request('http://a/', { dispatcher }));
     await arrived.promise;
     await calls.close();
     expect((await own).code).toBe('cancelled');
-    expect((await failure(undici.request('http://a/', { dispatcher }))).code).toBe('failed_precondition');
+    expect((await rejectionOf(undici.request('http://a/', { dispatcher }))).code).toBe(
+      'failed_precondition',
+    );
     await dispatcher.close();
   });
 });

@@ -1,11 +1,11 @@
 import type { Dispatcher } from 'undici';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import type { Caller, CallPreferences } from '../caller.ts';
+import type { CallPreferences, TransportCaller } from '../caller.ts';
 import type { Target } from '../driver/exchange.ts';
 import { attemptHeaderNames, mergeHeaders } from '../propagation.ts';
-import { callTimeoutsOf, listHeaders, refuseUnsupportedRequest, serviceOf } from './outgoing.ts';
-import type { Pools } from './pools.ts';
-import { Relay } from './relay.ts';
+import { callTimeoutsOf, listHeaders, refuseUnsupportedRequest, targetServiceOf } from './outgoing.ts';
+import type { ConnectionPools } from './pools.ts';
+import { ResponseRelay } from './relay.ts';
 import { RequestBody } from './request-body.ts';
 import { StreamedExchange } from './streamed.ts';
 import { Dispatcher as BaseDispatcher, loadDispatcherMethods } from './undici.ts';
@@ -18,15 +18,20 @@ type Callback = () => void;
  * responses (1xx) are not passed on.
  */
 export class ServiceDispatcher extends BaseDispatcher {
-  readonly #caller: Caller;
-  readonly #pools: Pools;
+  readonly #caller: TransportCaller;
+  readonly #pools: ConnectionPools;
   readonly #service: string | undefined;
   readonly #preferences: CallPreferences;
-  readonly #inFlight = new Set<Relay>();
+  readonly #inFlight = new Set<ResponseRelay>();
   #state: 'open' | 'closed' | 'destroyed' = 'open';
   #whenIdle = Promise.withResolvers<void>();
 
-  constructor(caller: Caller, pools: Pools, service: string | undefined, preferences: CallPreferences) {
+  constructor(
+    caller: TransportCaller,
+    pools: ConnectionPools,
+    service: string | undefined,
+    preferences: CallPreferences,
+  ) {
     super();
     loadDispatcherMethods();
     this.#caller = caller;
@@ -52,7 +57,7 @@ export class ServiceDispatcher extends BaseDispatcher {
     }
     const abandoned = new AbortController();
     let exchange: StreamedExchange | undefined;
-    const relay: Relay = new Relay(handler, () => {
+    const relay: ResponseRelay = new ResponseRelay(handler, () => {
       this.#ended(relay);
       exchange?.over();
       if (relay.aborted) abandoned.abort(relay.reason);
@@ -73,13 +78,13 @@ export class ServiceDispatcher extends BaseDispatcher {
 
   #start(
     options: Dispatcher.DispatchOptions,
-    relay: Relay,
+    relay: ResponseRelay,
     signal: AbortSignal,
     onExchange: (exchange: StreamedExchange) => void,
   ): void {
     refuseUnsupportedRequest(options);
     const caller = this.#caller;
-    const service = serviceOf(this.#service, options.origin);
+    const service = targetServiceOf(this.#service, options.origin);
     const { path, method, query, bodyTimeout } = options;
     const body = new RequestBody(options.body);
     const own = listHeaders(options.headers);
@@ -116,7 +121,7 @@ export class ServiceDispatcher extends BaseDispatcher {
     caller.start(service, exchange, { ...terms, timeoutMs, signal, context });
   }
 
-  #ended(relay: Relay): void {
+  #ended(relay: ResponseRelay): void {
     this.#inFlight.delete(relay);
     if (this.#state !== 'open' && this.#inFlight.size === 0) this.#whenIdle.resolve();
   }

@@ -3,7 +3,7 @@ import type { HoldfastError } from '../../../foundation/std/index.ts';
 import { Exchange, type Target } from '../driver/exchange.ts';
 import { HttpAttempt, type OutgoingMessage } from './attempt.ts';
 import { responseTooLarge } from './content-coding.ts';
-import type { Pools } from './pools.ts';
+import type { ConnectionPools } from './pools.ts';
 import { CallResponse, type ResponseHeaders } from './response.ts';
 import { outcomeOfResponse } from './verdict.ts';
 
@@ -21,13 +21,13 @@ export interface OutgoingRequest {
 
 /** A call over HTTP/1.1 that uses undici's low-level `dispatch`, to avoid the cost of its stream APIs. */
 export class HttpExchange extends Exchange<BufferedAttempt> {
-  readonly #pools: Pools;
+  readonly #pools: ConnectionPools;
   readonly request: OutgoingRequest;
   readonly resolve: (response: CallResponse) => void;
   readonly #reject: (error: HoldfastError) => void;
 
   constructor(
-    pools: Pools,
+    pools: ConnectionPools,
     request: OutgoingRequest,
     resolve: (response: CallResponse) => void,
     reject: (error: HoldfastError) => void,
@@ -73,7 +73,7 @@ export class BufferedAttempt extends HttpAttempt {
   protected bytes = 0;
   protected readonly bytesMax: number;
 
-  constructor(pools: Pools, target: Target, request: OutgoingRequest) {
+  constructor(pools: ConnectionPools, target: Target, request: OutgoingRequest) {
     const { method, path, body, isRepeatable } = request;
     const message: OutgoingMessage = {
       method,

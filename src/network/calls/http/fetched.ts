@@ -6,7 +6,7 @@ import type { Instance } from '../discovery.ts';
 import { Exchange, type Target } from '../driver/exchange.ts';
 import { limits } from '../limits.ts';
 import { BufferedAttempt, type OutgoingRequest } from './exchange.ts';
-import type { Pools } from './pools.ts';
+import type { ConnectionPools } from './pools.ts';
 import type { ResponseHeaders } from './response.ts';
 import { verdictOfStatus } from './verdict.ts';
 
@@ -20,8 +20,8 @@ export interface RawFetchResponse {
   readonly body: Buffer | Readable;
 }
 
-export interface FetchedOptions {
-  readonly pools: Pools;
+export interface FetchExchangeOptions {
+  readonly pools: ConnectionPools;
   readonly clock: Clock;
   readonly request: OutgoingRequest;
   /** A streamed body that is being read and sends nothing for this long fails. */
@@ -34,12 +34,12 @@ export interface FetchedOptions {
  * A call for `fetch`. A response is buffered where that is cheap, so that one that breaks off can be retried.
  * A successful one that is large, of unknown length and slow, or an event stream is streamed instead.
  */
-export class FetchedExchange extends Exchange<FetchedAttempt> {
-  readonly options: FetchedOptions;
+export class FetchExchange extends Exchange<FetchedAttempt> {
+  readonly options: FetchExchangeOptions;
   /** The body that the caller is reading, once the response is streamed. */
   stream: Readable | undefined;
 
-  constructor(options: FetchedOptions) {
+  constructor(options: FetchExchangeOptions) {
     super();
     this.options = options;
   }
@@ -70,7 +70,7 @@ export class FetchedExchange extends Exchange<FetchedAttempt> {
 }
 
 class FetchedAttempt extends BufferedAttempt {
-  readonly #exchange: FetchedExchange;
+  readonly #exchange: FetchExchange;
   #statusText = '';
   #stream: Readable | undefined;
   #isEventStream = false;
@@ -79,7 +79,7 @@ class FetchedAttempt extends BufferedAttempt {
    */
   #timer: Timer | undefined;
 
-  constructor(exchange: FetchedExchange, target: Target) {
+  constructor(exchange: FetchExchange, target: Target) {
     super(exchange.options.pools, target, exchange.options.request);
     this.#exchange = exchange;
   }

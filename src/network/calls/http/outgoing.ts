@@ -5,7 +5,7 @@ import { limits } from '../limits.ts';
 import type { HeaderValue } from '../propagation.ts';
 
 /** The service that a dispatch is for: the one given, or the host of its URL. */
-export function serviceOf(given: string | undefined, origin: string | URL | undefined): string {
+export function targetServiceOf(given: string | undefined, origin: string | URL | undefined): string {
   if (given !== undefined) return given;
   const url = URL.parse(String(origin));
   if (url === null || url.protocol !== 'http:' || url.port !== '' || url.hostname === '') {

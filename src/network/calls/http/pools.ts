@@ -1,18 +1,18 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { buildConnector, Dispatcher, Pool } from 'undici';
 import { authorityOf, HoldfastError } from '../../../foundation/std/index.ts';
-import { connector } from '../../../foundation/tls/index.ts';
+import { clusterConnector } from '../../../foundation/tls/index.ts';
 import type { Instance } from '../discovery.ts';
 import { limits } from '../limits.ts';
 import { loadPool } from './undici.ts';
 
 /** Keep-alive connections, in one pool per instance. An idle pool holds no connection. */
-export class Pools {
+export class ConnectionPools {
   readonly #pools = new Map<string, Pool>();
   readonly #outside = AsyncLocalStorage.snapshot();
   /** The errors of connections that had already carried a response. */
   readonly #breaksAfterUse = new WeakSet<Error>();
-  readonly #connect = connector(limits.connectTimeoutMs);
+  readonly #connect = clusterConnector(limits.connectTimeoutMs);
   #closed = false;
 
   /** Runs outside the caller's async context, because a connection serves many callers. */

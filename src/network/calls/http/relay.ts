@@ -24,7 +24,7 @@ export interface BodySource {
  * and go. The handler sees one request start, at most one response, and exactly one end. What the handler
  * throws ends its own call only.
  */
-export class Relay implements Dispatcher.DispatchController {
+export class ResponseRelay implements Dispatcher.DispatchController {
   rawHeaders: RawHeaders = null;
   rawTrailers: RawHeaders = null;
   aborted = false;

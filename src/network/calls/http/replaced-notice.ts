@@ -4,7 +4,7 @@ import { ignore } from '../../../foundation/std/index.ts';
 import type { Target } from '../driver/exchange.ts';
 import { limits } from '../limits.ts';
 import { replacedAttemptsPath } from '../replaced-attempts.ts';
-import type { Pools } from './pools.ts';
+import type { ConnectionPools } from './pools.ts';
 
 const ignoreResponse: Dispatcher.DispatchHandler = {
   onRequestStart: ignore,
@@ -19,7 +19,11 @@ const ignoreResponse: Dispatcher.DispatchHandler = {
  * connection cannot signal that: a caller that merely stops waiting closes it too, and then the handler must
  * finish.
  */
-export function sendReplacedNotice(pools: Pools, target: Target, clusterKey: string | undefined): void {
+export function notifyAttemptReplaced(
+  pools: ConnectionPools,
+  target: Target,
+  clusterKey: string | undefined,
+): void {
   const { instance, spanId } = target;
   // Only a Holdfast service has this route, and no other may be sent the cluster key.
   const isHoldfast = (instance.metadata?.named ?? instance.metadata?.link) !== undefined;

@@ -4,8 +4,8 @@ import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { Exchange, type Target } from '../driver/exchange.ts';
 import { limits } from '../limits.ts';
 import { HttpAttempt, type OutgoingMessage } from './attempt.ts';
-import type { Pools } from './pools.ts';
-import type { BodySource, RawHeaders, Relay, ResponseHead } from './relay.ts';
+import type { ConnectionPools } from './pools.ts';
+import type { BodySource, RawHeaders, ResponseHead, ResponseRelay } from './relay.ts';
 import type { RequestBody } from './request-body.ts';
 import type { ResponseHeaders } from './response.ts';
 import { outcomeOfResponse, verdictOfStatus } from './verdict.ts';
@@ -26,16 +26,16 @@ export interface StreamedRequest {
  * most one response is held back, and none once the call has ended.
  */
 export class StreamedExchange extends Exchange<StreamedAttempt> {
-  readonly #pools: Pools;
+  readonly #pools: ConnectionPools;
   readonly clock: Clock;
   readonly request: StreamedRequest;
-  readonly #relay: Relay;
+  readonly #relay: ResponseRelay;
   #held: StreamedAttempt | undefined;
   /** The attempt whose response is streamed to the caller. */
   #passing: StreamedAttempt | undefined;
   #deadline: Timer | undefined;
 
-  constructor(pools: Pools, clock: Clock, request: StreamedRequest, relay: Relay) {
+  constructor(pools: ConnectionPools, clock: Clock, request: StreamedRequest, relay: ResponseRelay) {
     super();
     this.#pools = pools;
     this.clock = clock;
@@ -92,7 +92,7 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
   }
 
   /** Called by an attempt when a successful response begins. */
-  pass(attempt: StreamedAttempt): Relay {
+  pass(attempt: StreamedAttempt): ResponseRelay {
     this.#passing = attempt;
     return this.#relay;
   }
@@ -112,12 +112,17 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
   readonly #exchange: StreamedExchange;
   #heardAtMs = 0;
   #head: ResponseHead | undefined;
-  #relay: Relay | undefined;
+  #relay: ResponseRelay | undefined;
   /** The chunks of a held response that arrived before its connection was paused, and its error. */
   #chunks: Buffer[] = [];
   #error: HoldfastError | undefined;
 
-  constructor(exchange: StreamedExchange, pools: Pools, target: Target, message: OutgoingMessage) {
+  constructor(
+    exchange: StreamedExchange,
+    pools: ConnectionPools,
+    target: Target,
+    message: OutgoingMessage,
+  ) {
     super(pools, target, message);
     this.#exchange = exchange;
   }
@@ -178,7 +183,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
   }
 
   /** Delivers the held response to the caller. */
-  release(relay: Relay): void {
+  release(relay: ResponseRelay): void {
     this.#relay = relay;
     relay.head(this, must(this.#head, 'head of a held answer'));
     for (const chunk of this.#chunks) relay.data(chunk);

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import { request } from 'undici';
 import { Prng } from '../../../foundation/std/index.ts';
-import type { Stage } from './stage.ts';
+import type { CallsFixture } from './stage.ts';
 
 /** An upstream that closes idle connections just as requests arrive. */
 interface ClosingServer {
@@ -23,7 +23,7 @@ const answer = 'HTTP/1.1 200 OK\r\ncontent-length: 2\r\n\r\nok';
  * response, gracefully or with a reset. Sometimes it reads one more request first and resets the connection
  * instead of responding, but never for the first request of a connection.
  */
-async function closingServer(stage: Stage, prng: Prng): Promise<ClosingServer> {
+async function closingServer(stage: CallsFixture, prng: Prng): Promise<ClosingServer> {
   const server = { port: 0, swallowed: 0, seen: new Map<string, number>() };
   const port = await stage.raw((socket) => {
     let answers = 0;
@@ -69,7 +69,7 @@ export interface IdleConnectionsOutcome {
 
 /** Sends `count` requests to a closing server, eight at a time, with pauses that leave connections idle. */
 export async function checkIdleConnections(
-  stage: Stage,
+  stage: CallsFixture,
   { seed, way, method, count }: IdleConnectionsRun,
 ): Promise<IdleConnectionsOutcome> {
   const prng = new Prng(seed);

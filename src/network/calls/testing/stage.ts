@@ -13,7 +13,7 @@ import type { UpstreamPolicy } from '../policy.ts';
 export type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 
 /** Echoes the body, and reports the rest of the request in headers. */
-export const echo: Handler = (request, response) => {
+export const echoHandler: Handler = (request, response) => {
   response.setHeader('x-method', request.method ?? '');
   response.setHeader('x-path', request.url ?? '');
   response.setHeader('x-heard', JSON.stringify(request.headers));
@@ -21,7 +21,7 @@ export const echo: Handler = (request, response) => {
 };
 
 /** A test fixture of real servers and the clients that call them. `clear` stops them all. */
-export class Stage {
+export class CallsFixture {
   readonly host: Host = nodeHost({ faultsAllowed: true });
   readonly #cleanups: (() => unknown)[] = [];
 
@@ -89,7 +89,7 @@ export const instanceOnPort = (port: number, index = 1): Instance => ({
 });
 
 /** The HoldfastError that the promise is rejected with. */
-export async function failure(promise: Promise<unknown>): Promise<HoldfastError> {
+export async function rejectionOf(promise: Promise<unknown>): Promise<HoldfastError> {
   const reason = await promise.then(
     (value) => new Error('there was an answer', { cause: value }),
     (error: unknown) => error,

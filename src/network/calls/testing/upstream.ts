@@ -9,7 +9,7 @@ import type { Instance, InstanceState } from '../discovery.ts';
 import { limits } from '../limits.ts';
 import type { Balance, UpstreamPolicy } from '../policy.ts';
 
-export const instance = (id: string, state: InstanceState = 'ready', weight = 1): Instance => ({
+export const testInstance = (id: string, state: InstanceState = 'ready', weight = 1): Instance => ({
   id,
   incarnation: 'i1',
   host: '127.0.0.1',
@@ -17,8 +17,8 @@ export const instance = (id: string, state: InstanceState = 'ready', weight = 1)
   state,
   weight,
 });
-export const instances = (...ids: string[]): Instance[] => ids.map((id) => instance(id));
-export const refused: Outcome = {
+export const testInstances = (...ids: string[]): Instance[] => ids.map((id) => testInstance(id));
+export const refusedOutcome: Outcome = {
   type: 'failed',
   error: new HoldfastError('unavailable', 'refused', { mayHaveExecuted: false }),
 };
@@ -26,24 +26,24 @@ export const brokenConnectionOutcome: Outcome = {
   type: 'failed',
   error: new HoldfastError('unavailable', 'broke off'),
 };
-export const ok: Outcome = { type: 'answered', verdict: 'ok' };
+export const okOutcome: Outcome = { type: 'answered', verdict: 'ok' };
 
-export const failed: Outcome = { type: 'answered', verdict: 'failed' };
-export const overloaded: Outcome = { type: 'answered', verdict: 'overloaded' };
-export const limited: Outcome = { type: 'answered', verdict: 'limited' };
+export const failedOutcome: Outcome = { type: 'answered', verdict: 'failed' };
+export const overloadedOutcome: Outcome = { type: 'answered', verdict: 'overloaded' };
+export const rateLimitedOutcome: Outcome = { type: 'answered', verdict: 'limited' };
 /** The request itself is invalid, so the outcome does not count against the instance. */
-export const unsendable: Outcome = {
+export const unsendableOutcome: Outcome = {
   type: 'failed',
   error: new HoldfastError('invalid_argument', 'cannot be sent'),
 };
 
-export interface UnderTest extends UpstreamPolicy {
+export interface TestUpstreamOptions extends UpstreamPolicy {
   readonly seed?: number;
   readonly zone?: string;
 }
 
 /** Wraps an upstream core: calls are addressed by name, and each effect is recorded as one line. */
-export class Upstream {
+export class TestUpstream {
   readonly core: UpstreamCore<string>;
   readonly calls = new Map<string, Call<string>>();
   /** Every attempt that was sent, in order. */
@@ -54,7 +54,10 @@ export class Upstream {
   readonly #attemptsOf = new Map<Call<string>, Attempt<string>[]>();
   nowMs = 0;
 
-  constructor(instances: readonly Instance[] | undefined, options: Balance | UnderTest = 'round-robin') {
+  constructor(
+    instances: readonly Instance[] | undefined,
+    options: Balance | TestUpstreamOptions = 'round-robin',
+  ) {
     const given = typeof options === 'string' ? { balance: options } : options;
     const { seed = 3, zone, ...policy } = given;
     this.core = new UpstreamCore<string>({ service: 'a', seed, zone, policy });
@@ -129,7 +132,7 @@ export class Upstream {
       this.call(name, terms);
       targets.push(this.at(name) as string);
       while (this.get(name).state !== 'ended') {
-        if (this.get(name).state === 'sending') this.ends(name, sick[this.at(name) as string] ?? ok);
+        if (this.get(name).state === 'sending') this.ends(name, sick[this.at(name) as string] ?? okOutcome);
         else this.pass(name);
       }
     }
@@ -139,7 +142,7 @@ export class Upstream {
   /** Fails non-idempotent calls at this instance, while the others succeed, until it is ejected. */
   eject(id: string): void {
     for (let index = 0; index < 1_000 && !this.endpoint(id).isEjected; index++)
-      this.serve(1, { [id]: failed });
+      this.serve(1, { [id]: failedOutcome });
     assert(this.endpoint(id).isEjected, `${id} is ejected`);
   }
 
@@ -148,7 +151,7 @@ export class Upstream {
     for (let index = 0; index < count; index++) {
       this.call('lesson');
       this.nowMs += latencyMs;
-      this.ends('lesson', ok);
+      this.ends('lesson', okOutcome);
     }
     this.take();
   }
@@ -223,4 +226,4 @@ function lineOf(effect: UpstreamEffect<string>): string | undefined {
   }
 }
 
-export const target = (line: string | undefined): string => / to (\S+)/.exec(line ?? '')?.[1] ?? '';
+export const targetInLine = (line: string | undefined): string => / to (\S+)/.exec(line ?? '')?.[1] ?? '';

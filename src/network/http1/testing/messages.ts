@@ -116,11 +116,11 @@ export interface ReadOptions {
 }
 
 /** Parses the pieces and returns a result that can be compared for equality. */
-export function outcomeOf(pieces: readonly Buffer[], options: ReadOptions = {}) {
+export function parseResultOf(pieces: readonly Buffer[], options: ReadOptions = {}) {
   const stream = new MessageStream(options.answersTo, options.limits);
   for (const piece of pieces) stream.take(piece);
   const { messages, problem, isBetween } = stream;
   return { messages, problem, isBetween };
 }
 
-export type Outcome = ReturnType<typeof outcomeOf>;
+export type ParseResult = ReturnType<typeof parseResultOf>;

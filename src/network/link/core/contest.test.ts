@@ -1,10 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { follows, isArbiter, seenAdoptionNumber, shouldAdoptConnection } from './contest.ts';
+import {
+  isConnectionArbiter,
+  lastSeenConnectionNumber,
+  shouldAdoptConnection,
+  shouldSwitchConnection,
+} from './contest.ts';
 
 describe('choosing between duplicate connections', () => {
   it('makes the process with the smaller address the arbiter', () => {
-    expect([isArbiter('a:1', 'b:1'), isArbiter('b:1', 'a:1')]).toEqual([true, false]);
-    expect([isArbiter('a:9', 'a:10'), isArbiter('a:10', 'a:9')]).toEqual([false, true]);
+    expect([isConnectionArbiter('a:1', 'b:1'), isConnectionArbiter('b:1', 'a:1')]).toEqual([true, false]);
+    expect([isConnectionArbiter('a:9', 'a:10'), isConnectionArbiter('a:10', 'a:9')]).toEqual([false, true]);
   });
 
   it('keeps the current connection unless the peer has lost it or restarted', () => {
@@ -19,15 +24,15 @@ describe('choosing between duplicate connections', () => {
 
   it('makes the follower accept only a newer adoption or a restarted arbiter', () => {
     const seen = { session: 's', number: 4 };
-    expect(follows(undefined, { session: 's', number: 1 })).toBe(true);
-    expect(follows(seen, { session: 's', number: 5 })).toBe(true);
-    expect(follows(seen, { session: 's', number: 4 })).toBe(false);
-    expect(follows(seen, { session: 's', number: 3 })).toBe(false);
-    expect(follows(seen, { session: 'restarted', number: 1 })).toBe(true);
+    expect(shouldSwitchConnection(undefined, { session: 's', number: 1 })).toBe(true);
+    expect(shouldSwitchConnection(seen, { session: 's', number: 5 })).toBe(true);
+    expect(shouldSwitchConnection(seen, { session: 's', number: 4 })).toBe(false);
+    expect(shouldSwitchConnection(seen, { session: 's', number: 3 })).toBe(false);
+    expect(shouldSwitchConnection(seen, { session: 'restarted', number: 1 })).toBe(true);
     expect([
-      seenAdoptionNumber(undefined, 's'),
-      seenAdoptionNumber(seen, 's'),
-      seenAdoptionNumber(seen, 'restarted'),
+      lastSeenConnectionNumber(undefined, 's'),
+      lastSeenConnectionNumber(seen, 's'),
+      lastSeenConnectionNumber(seen, 'restarted'),
     ]).toEqual([0, 4, 0]);
   });
 });

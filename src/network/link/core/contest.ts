@@ -22,7 +22,7 @@ export interface ConnectionChoice {
   readonly number: number;
 }
 
-export function isArbiter(own: string, peer: string): boolean {
+export function isConnectionArbiter(own: string, peer: string): boolean {
   return own < peer;
 }
 
@@ -36,11 +36,14 @@ export function shouldAdoptConnection(
 }
 
 /** Whether the follower switches to a connection that the arbiter has adopted. */
-export function follows(seen: ConnectionChoice | undefined, adopted: ConnectionChoice): boolean {
+export function shouldSwitchConnection(
+  seen: ConnectionChoice | undefined,
+  adopted: ConnectionChoice,
+): boolean {
   return seen === undefined || seen.session !== adopted.session || adopted.number > seen.number;
 }
 
 /** The adoption number that a follower reports to this incarnation of the arbiter. */
-export function seenAdoptionNumber(seen: ConnectionChoice | undefined, session: string): number {
+export function lastSeenConnectionNumber(seen: ConnectionChoice | undefined, session: string): number {
   return seen?.session === session ? seen.number : 0;
 }

@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { seedOf } from '../../../foundation/host/acceptance/index.ts';
 import { Prng } from '../../../foundation/std/index.ts';
-import { Flow } from './flow.ts';
+import { StreamFlowControl } from './flow.ts';
 
 const seed = seedOf(import.meta.url);
 
-describe('Flow', () => {
+describe('StreamFlowControl', () => {
   it('delivers all bytes in order without exceeding the window', () => {
     const prng = new Prng(seed);
     for (let round = 0; round < 200; round++) {
       const windowBytes = 1 + prng.below(100);
-      const writer = new Flow(windowBytes, 50);
-      const reader = new Flow(50, windowBytes);
+      const writer = new StreamFlowControl(windowBytes, 50);
+      const reader = new StreamFlowControl(50, windowBytes);
       const total = prng.below(2000);
       const arrived: number[] = [];
       let written = 0;
@@ -38,13 +38,13 @@ describe('Flow', () => {
   });
 
   it('detects a writer that exceeds its credit and a reader that grants too much', () => {
-    const flow = new Flow(100, 100);
+    const flow = new StreamFlowControl(100, 100);
     expect([flow.received(100), flow.received(1)]).toEqual([true, false]);
-    expect(new Flow(100, 100).granted(1)).toBe(false);
+    expect(new StreamFlowControl(100, 100).granted(1)).toBe(false);
   });
 
   it('limits buffered writes even when the peer grants a huge window', () => {
-    const flow = new Flow(2 ** 32 - 1, 100);
+    const flow = new StreamFlowControl(2 ** 32 - 1, 100);
     flow.put(new Uint8Array(99));
     expect(flow.accepts).toBe(true);
     flow.put(new Uint8Array(1));

@@ -4,7 +4,7 @@
  *
  * Invariant: with an honest peer, the bytes sent but not consumed never exceed the window.
  */
-export class Flow {
+export class StreamFlowControl {
   readonly #sendWindowBytes: number;
   /** The limit on buffered writes, however large a window the peer grants. */
   readonly #waitingBytesMax: number;

@@ -13,9 +13,9 @@ export type HandshakeEvent =
     }
   /** The verdict on a `candidate`: adopted as the link under this number, or refused as a duplicate. */
   | { readonly type: 'adopt'; readonly number: number }
-  | { readonly type: 'refuse'; readonly refusal: Refusal };
+  | { readonly type: 'refuse'; readonly refusal: HandshakeRefusal };
 
-export interface Refusal {
+export interface HandshakeRefusal {
   readonly reason: RefusalReason;
   /** A human-readable description of the problem and its remedy. */
   readonly why: string;
@@ -55,4 +55,4 @@ export type HandshakeEffect =
    * The connection was refused: by the peer if `there` is true, or else by this side, which notifies the
    * peer. This is the last effect.
    */
-  | { readonly type: 'refused'; readonly refusal: Refusal; readonly there: boolean };
+  | { readonly type: 'refused'; readonly refusal: HandshakeRefusal; readonly there: boolean };

@@ -1,12 +1,12 @@
 import { createHmac } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { encodeHello, type Hello } from '../hello.ts';
+import { encodeHello, type HelloMessage } from '../hello.ts';
 import { encodeReason } from '../reason.ts';
 import { type RefusalReason, refusalCode } from '../refusal.ts';
 import { frameType } from '../wire.ts';
 import { Handshake, type HandshakeOptions } from './handshake.ts';
 import type { HandshakeEffect, HandshakeEvent } from './handshake-events.ts';
-import { transcript } from './transcript.ts';
+import { handshakeTranscript } from './transcript.ts';
 
 const nothing = new Uint8Array(0);
 
@@ -14,7 +14,7 @@ function mac(key: string): (bytes: Uint8Array) => Uint8Array[] {
   return (bytes) => [createHmac('sha256', key).update(bytes).digest()];
 }
 
-function helloOf(name: string, changes: Partial<Hello> = {}): Hello {
+function helloOf(name: string, changes: Partial<HelloMessage> = {}): HelloMessage {
   const nonce = new Uint8Array(32).fill(name.charCodeAt(0));
   return {
     versionMin: 1,
@@ -30,7 +30,7 @@ function helloOf(name: string, changes: Partial<Hello> = {}): Hello {
 }
 
 interface Side {
-  readonly hello?: Partial<Hello>;
+  readonly hello?: Partial<HelloMessage>;
   readonly key?: string | undefined;
   readonly seen?: number;
   /** As the arbiter: the number of the adoption, or a refusal. */
@@ -96,7 +96,7 @@ class Player {
 function shake(a: Side, b: Side, expected = 'b:1'): { a: string[]; b: string[] } {
   const [toB, toA]: Extract<HandshakeEffect, { type: 'send' }>[][] = [[], []];
   if (toA === undefined || toB === undefined) throw new Error('There are two.');
-  const own = (name: string, side: Side): Hello =>
+  const own = (name: string, side: Side): HelloMessage =>
     helloOf(name, { keyed: side.key !== undefined, ...side.hello });
   const dialler = new Player({ role: 'dialler', own: own('a', a), expected }, a, toB);
   const acceptor = new Player({ role: 'acceptor', own: own('b', b) }, b, toA);
@@ -275,6 +275,8 @@ describe('a transcript', () => {
       { ...of, seen: 1 },
       { ...of, dialler: bytes('a'), acceptor: bytes('bc') },
     ];
-    expect(new Set(others.map((one) => Buffer.from(transcript(one)).toString('hex'))).size).toBe(5);
+    expect(new Set(others.map((one) => Buffer.from(handshakeTranscript(one)).toString('hex'))).size).toBe(
+      5,
+    );
   });
 });

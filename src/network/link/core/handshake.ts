@@ -1,15 +1,20 @@
 import { assert, type Core, must, unreachable } from '../../../foundation/std/index.ts';
-import { decodeHello, encodeHello, type Hello } from '../hello.ts';
+import { decodeHello, encodeHello, type HelloMessage } from '../hello.ts';
 import { decodeReason, encodeReason } from '../reason.ts';
 import { type RefusalReason, refusalCode, refusalReason } from '../refusal.ts';
 import { frameType } from '../wire.ts';
-import { isArbiter } from './contest.ts';
-import type { HandshakeEffect, HandshakeEvent, PeerIdentity, Refusal } from './handshake-events.ts';
-import { equalProofs, transcript } from './transcript.ts';
+import { isConnectionArbiter } from './contest.ts';
+import type {
+  HandshakeEffect,
+  HandshakeEvent,
+  HandshakeRefusal,
+  PeerIdentity,
+} from './handshake-events.ts';
+import { equalProofs, handshakeTranscript } from './transcript.ts';
 
 export interface HandshakeOptions {
   readonly role: 'dialler' | 'acceptor';
-  readonly own: Hello;
+  readonly own: HelloMessage;
   /** The address that was dialled. */
   readonly expected?: string | undefined;
   /** HMAC-SHA256 with each accepted key; the first is sent. Without it, no proof is sent or required. */
@@ -106,7 +111,7 @@ export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
     this.#prove();
   }
 
-  #faultOf(hello: Hello, version: number): Refusal | undefined {
+  #faultOf(hello: HelloMessage, version: number): HandshakeRefusal | undefined {
     const { own, expected } = this.#options;
     if (hello.session === own.session) {
       return { reason: 'self', why: `The process at ${own.address} has reached itself.` };
@@ -147,7 +152,7 @@ export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
     const peerBytes = must(this.#peerBytes, 'the hello of the peer');
     const [dialler, acceptor] =
       ownRole === 'dialler' ? [this.#ownBytes, peerBytes] : [peerBytes, this.#ownBytes];
-    return mac(transcript({ role, version: peer.version, seen, dialler, acceptor }));
+    return mac(handshakeTranscript({ role, version: peer.version, seen, dialler, acceptor }));
   }
 
   #check(seen: number, proof: Uint8Array): void {
@@ -161,7 +166,7 @@ export class Handshake implements Core<HandshakeEvent, HandshakeEffect> {
       return;
     }
     if (role === 'dialler') this.#prove();
-    if (isArbiter(own.address, peer.address)) {
+    if (isConnectionArbiter(own.address, peer.address)) {
       this.#phase = 'verdict';
       this.#effects.push({ type: 'candidate', peer, seen });
     } else this.#phase = 'adoption';

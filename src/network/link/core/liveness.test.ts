@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { Liveness } from './liveness.ts';
+import { LivenessMonitor } from './liveness.ts';
 
 /** Calls `beat` whenever it is due until `endMs`, and returns each pulse with its time. */
-function live(liveness: Liveness, endMs: number): string[] {
+function live(liveness: LivenessMonitor, endMs: number): string[] {
   const said: string[] = [];
   for (let nowMs = liveness.dueMs; nowMs <= endMs; nowMs = liveness.dueMs) {
     for (const pulse of liveness.beat(nowMs)) said.push(`${pulse} ${nowMs}`);
@@ -11,9 +11,9 @@ function live(liveness: Liveness, endMs: number): string[] {
   return said;
 }
 
-describe('Liveness', () => {
+describe('LivenessMonitor', () => {
   it('sends heartbeats only while nothing else is sent', () => {
-    const liveness = new Liveness(limits, 0);
+    const liveness = new LivenessMonitor(limits, 0);
     const said: string[] = [];
     for (let nowMs = 0; nowMs <= 1000; nowMs += 10) {
       liveness.heard(nowMs);
@@ -24,7 +24,7 @@ describe('Liveness', () => {
   });
 
   it('reports a silent peer once, and then reports it dead', () => {
-    const liveness = new Liveness(limits, 0);
+    const liveness = new LivenessMonitor(limits, 0);
     const said = live(liveness, 10_000).filter((line) => !line.startsWith('heartbeat'));
     expect(said).toEqual(['silent 750', 'dead 2000']);
     expect(liveness.beat(5000)).toEqual([]);
@@ -32,7 +32,7 @@ describe('Liveness', () => {
   });
 
   it('returns the length of a silence when the peer is heard again', () => {
-    const liveness = new Liveness(limits, 0);
+    const liveness = new LivenessMonitor(limits, 0);
     expect(liveness.heard(700)).toBeUndefined();
     live(liveness, 1600);
     expect(liveness.silent).toBe(true);
@@ -42,14 +42,14 @@ describe('Liveness', () => {
   });
 
   it('does not count a pause of this process as silence of the peer', () => {
-    const liveness = new Liveness(limits, 0);
+    const liveness = new LivenessMonitor(limits, 0);
     live(liveness, 700);
     // Due at 750, woken at 10,750.
     liveness.excuse(10_000, 10_750);
     expect(liveness.beat(10_750)).toEqual(['heartbeat']);
     expect(liveness.dueMs).toBe(10_750 + limits.graceMs);
     expect(live(liveness, 10_750 + limits.graceMs)).toEqual(['silent 10800']);
-    const heard = new Liveness(limits, 0);
+    const heard = new LivenessMonitor(limits, 0);
     heard.heard(100);
     heard.excuse(10_000, 10_100);
     expect(heard.heard(10_110)).toBeUndefined();
@@ -57,7 +57,7 @@ describe('Liveness', () => {
   });
 
   it('sends a heartbeat slightly early, so that links can share a timer tick', () => {
-    const liveness = new Liveness(limits, 0);
+    const liveness = new LivenessMonitor(limits, 0);
     expect(liveness.beat(199)).toEqual([]);
     expect(liveness.beat(200)).toEqual(['heartbeat']);
   });

@@ -9,7 +9,7 @@ export type LivenessEvent = 'heartbeat' | 'silent' | 'dead';
  *
  * Invariants: `silent` is reported once for each silence; nothing follows `dead`.
  */
-export class Liveness {
+export class LivenessMonitor {
   readonly #limits: LinkLimits;
   #sentMs: number;
   #heardMs: number;

@@ -10,7 +10,7 @@ export interface PendingRequest<Done> {
  *
  * Invariant: each request is removed once, and so completed once.
  */
-export class Requests<Done> {
+export class PendingRequests<Done> {
   /**
    * The slot is cleared when its request is removed. V8 keeps a Map's old tables until a full garbage
    * collection, so they would keep every finished request alive, which cost a fifth of a caller's time.

@@ -3,7 +3,7 @@ import { writeU32 } from '../wire.ts';
 const label = new TextEncoder().encode('holdfast link 1\n');
 
 /** The input of a proof: the prover's role, the negotiated version, and both hellos as they were sent. */
-export function transcript(of: {
+export function handshakeTranscript(of: {
   readonly role: 'dialler' | 'acceptor';
   readonly version: number;
   readonly seen: number;

@@ -2,7 +2,7 @@ import type { Host } from '../../../foundation/host/index.ts';
 import type { RequestOutcome } from '../index.ts';
 
 /** Checks invariants across the processes of a swarm, and counts their activity to rule out an idle run. */
-export class Ledger {
+export class SwarmChecker {
   messages = 0;
   readonly outcomes: Record<RequestOutcome['kind'], number> = {
     answered: 0,

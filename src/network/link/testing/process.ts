@@ -113,17 +113,17 @@ export class TestProcess {
         down: (_link, reason) => this.log.push(`down ${reason.kind}`),
         silent: () => this.log.push('silent'),
         heard: () => this.log.push('heard'),
-        message: (_link, kind, payload) => this.log.push(`${kind} ${textOf(payload)}`),
+        message: (_link, kind, payload) => this.log.push(`${kind} ${utf8Text(payload)}`),
         ...listener,
       },
     });
   }
 }
 
-export function bytesOf(text: string): Uint8Array {
+export function utf8Bytes(text: string): Uint8Array {
   return new TextEncoder().encode(text);
 }
 
-export function textOf(bytes: Uint8Array | undefined): string {
+export function utf8Text(bytes: Uint8Array | undefined): string {
   return new TextDecoder().decode(bytes);
 }

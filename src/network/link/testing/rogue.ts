@@ -4,7 +4,7 @@ import { Handshake } from '../core/handshake.ts';
 import type { HandshakeEvent } from '../core/handshake-events.ts';
 import { FrameReader } from '../frame-reader.ts';
 import { nonceBytes } from '../hello.ts';
-import { Outbox } from '../outbox.ts';
+import { OutgoingFrameBuffer } from '../outbox.ts';
 import type { RefusalReason } from '../refusal.ts';
 import { magic } from '../wire.ts';
 import type { TestHost, TestProcess } from './process.ts';
@@ -65,7 +65,7 @@ export class MisbehavingPeer {
   }
 
   send(type: number, kind = 0, id = 0, payload?: Uint8Array): void {
-    const out = new Outbox();
+    const out = new OutgoingFrameBuffer();
     out.frame(type, kind, id, payload);
     for (let bytes = out.take(); bytes !== undefined; bytes = out.take()) this.say(bytes);
   }

@@ -20,7 +20,7 @@ export type TestProcessOptions = Omit<ProcessOptions, 'host' | 'ip' | 'session'>
 type Processes = readonly [TestProcess, TestProcess, ...TestProcess[]];
 
 /** Starts listening processes. */
-export async function processes(
+export async function startProcesses(
   stage: LinkFixture,
   ...choices: readonly TestProcessOptions[]
 ): Promise<Processes> {
@@ -41,7 +41,7 @@ export async function linkedProcesses(
   right: TestProcessOptions = {},
 ): Promise<readonly [TestProcess, TestProcess]> {
   const key = { clusterKey: 'the key' };
-  const [a, b] = await processes(stage, { ...key, ...left }, { ...key, ...right });
+  const [a, b] = await startProcesses(stage, { ...key, ...left }, { ...key, ...right });
   a.connect(b);
   await stage.until(() => a.isUp(b) && b.isUp(a), 'the link stands');
   return [a, b];

@@ -5,7 +5,7 @@ import type { TestHost, TestProcess } from './process.ts';
 import type { LinkFixture } from './stage.ts';
 
 /** Runs all test processes inside this one, each with its own host and port. */
-export function realStage(): LinkFixture {
+export function realLinkFixture(): LinkFixture {
   const hosts: TestHost[] = [];
   const processes: TestProcess[] = [];
   return {
@@ -22,7 +22,7 @@ export function realStage(): LinkFixture {
   };
 }
 
-export function simulatedStage(profile: FaultProfile = calm, seed = 7): LinkFixture {
+export function simulatedLinkFixture(profile: FaultProfile = calm, seed = 7): LinkFixture {
   const simulation = createSimulation({ seed, profile });
   return {
     processes: [],
@@ -39,7 +39,7 @@ export function simulatedStage(profile: FaultProfile = calm, seed = 7): LinkFixt
   };
 }
 
-export const stages: readonly (readonly [string, () => LinkFixture])[] = [
-  ['on sockets', realStage],
-  ['simulated', simulatedStage],
+export const linkFixtures: readonly (readonly [string, () => LinkFixture])[] = [
+  ['on sockets', realLinkFixture],
+  ['simulated', simulatedLinkFixture],
 ];

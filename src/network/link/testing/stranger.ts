@@ -1,6 +1,6 @@
 import type { Connection } from '../../../foundation/host/index.ts';
 import { parseAddress } from '../address.ts';
-import { Outbox } from '../outbox.ts';
+import { OutgoingFrameBuffer } from '../outbox.ts';
 import type { TestHost, TestProcess } from './process.ts';
 
 /** A raw connection that sends whatever a test specifies. */
@@ -24,7 +24,7 @@ export class RawPeer {
   }
 
   frame(type: number, kind = 0, id = 0, payload?: Uint8Array): void {
-    const out = new Outbox();
+    const out = new OutgoingFrameBuffer();
     out.frame(type, kind, id, payload);
     const bytes = out.take();
     if (bytes !== undefined) this.say(bytes);

@@ -9,7 +9,7 @@ import {
   type StreamHandlers,
 } from '../index.ts';
 import { CountedNetwork } from './counted-network.ts';
-import type { Ledger } from './ledger.ts';
+import type { SwarmChecker } from './ledger.ts';
 
 const port = 7000;
 const requestKind = 2;
@@ -24,7 +24,7 @@ export class SwarmProcess {
   readonly host: Host;
   readonly network: CountedNetwork;
   readonly #name: string;
-  readonly #ledger: Ledger;
+  readonly #ledger: SwarmChecker;
   readonly #prng: Prng;
   /** For each link that is up: its adoption number, and the next sequence number in each direction. */
   readonly #up = new Map<Link, { readonly number: number; out: number; in: number }>();
@@ -32,7 +32,7 @@ export class SwarmProcess {
   constructor(options: {
     readonly host: Host;
     readonly name: string;
-    readonly ledger: Ledger;
+    readonly ledger: SwarmChecker;
     readonly prng: Prng;
     readonly peers: readonly string[];
   }) {

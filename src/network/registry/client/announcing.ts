@@ -7,7 +7,7 @@ import type { Sequence } from '../core/sequence.ts';
 import type { RegistryEvent } from '../events.ts';
 import type { RegistryTransport } from './transport.ts';
 
-export interface AnnouncingOptions {
+export interface AnnouncerDriverOptions {
   readonly host: Host;
   readonly transport: RegistryTransport;
   readonly registry: string;
@@ -20,13 +20,13 @@ export interface AnnouncingOptions {
 
 /** Drives the `AnnouncerCore` that keeps one instance registered with one registry. */
 export class AnnouncerDriver {
-  readonly #options: AnnouncingOptions;
+  readonly #options: AnnouncerDriverOptions;
   readonly #step: (event: AnnouncerEvent) => void;
   #timer: Timer | undefined;
   #giveUp: (() => void) | undefined;
   #withdrawn: ((confirmed: boolean) => void) | undefined;
 
-  constructor(options: AnnouncingOptions) {
+  constructor(options: AnnouncerDriverOptions) {
     this.#options = options;
     const { registry, service, sequence } = options;
     this.#step = drive(new AnnouncerCore({ registry, service, sequence }), (effect) => this.#run(effect));

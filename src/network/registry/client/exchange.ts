@@ -16,7 +16,7 @@ export interface HttpListener {
 }
 
 /** Sends a request. The returned function aborts it, after which the listener is not called again. */
-export function exchange(
+export function sendHttpRequest(
   agent: Agent,
   { url, body, ...options }: HttpRequest,
   listener: HttpListener,

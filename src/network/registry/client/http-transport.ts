@@ -1,18 +1,18 @@
 import { keyHeaders } from '../../../foundation/cluster-key/index.ts';
 import { describeError, jsonOrUndefined } from '../../../foundation/std/index.ts';
-import { memberAgent } from '../../../foundation/tls/index.ts';
+import { clusterHttpAgent } from '../../../foundation/tls/index.ts';
 import type { RegistrationResponse } from '../core/announcer-events.ts';
 import { limits } from '../limits.ts';
 import type { PutBody } from '../schemas.ts';
 import type { Position } from '../watch-frame.ts';
 import { formatPosition, paths } from '../wire.ts';
-import { exchange, type HttpRequest } from './exchange.ts';
+import { type HttpRequest, sendHttpRequest } from './exchange.ts';
 import type { PutCall, RegistryTransport, RemoveCall, WatchListener } from './transport.ts';
 
 /** Requests over HTTP/1.1, with one connection for each watch stream. The cores set the time limits. */
 export class HttpTransport implements RegistryTransport {
   readonly #key: string | undefined;
-  readonly #agent = memberAgent();
+  readonly #agent = clusterHttpAgent();
 
   /** `key` goes with every write. */
   constructor(key: string | undefined) {
@@ -28,7 +28,7 @@ export class HttpTransport implements RegistryTransport {
     const headers: Record<string, string> = { accept: 'text/event-stream' };
     if (from !== undefined) headers['last-event-id'] = formatPosition(from);
     const request = { method: 'GET', url: new URL(paths.watch(service), registry).href, headers } as const;
-    const abort = exchange(this.#agent, request, {
+    const abort = sendHttpRequest(this.#agent, request, {
       started: (status) => {
         if (status === 200) return listener.opened();
         abort();
@@ -87,7 +87,7 @@ export class HttpTransport implements RegistryTransport {
     const chunks: Buffer[] = [];
     let bytes = 0;
     let status = 0;
-    return exchange(
+    return sendHttpRequest(
       this.#agent,
       { ...request, url: new URL(path, registry).href, headers },
       {

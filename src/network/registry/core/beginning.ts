@@ -1,13 +1,13 @@
 import type { Registered } from '../instance.ts';
 import { limits } from '../limits.ts';
 import type { Change, Position, WatchFrame } from '../watch-frame.ts';
-import type { History } from './history.ts';
+import type { ChangeHistory } from './history.ts';
 
 /** The list at a position, and the changes that led to it. */
 export interface RegistryHistory {
   readonly position: Position;
   readonly warming: boolean;
-  readonly history: History;
+  readonly history: ChangeHistory;
 }
 
 /** The changes of a service, or of all, after `from`; undefined when that position is not known. */

@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
  * The incarnations that are permanently removed, so that a late renewal cannot bring them back. The set is
  * bounded: the oldest entry is evicted first, long after its last request could still be in flight.
  */
-export class Fences {
+export class FencedIncarnations {
   readonly #fenced = new Set<string>();
 
   add(service: string, id: string, incarnation: string): void {

@@ -2,7 +2,7 @@ import { assert, must } from '../../../foundation/std/index.ts';
 import type { Change } from '../watch-frame.ts';
 
 /** The latest changes, consecutive in revision and bounded in number. */
-export class History {
+export class ChangeHistory {
   readonly #lengthMax: number;
   #changes: Change[] = [];
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { must } from '../../../foundation/std/index.ts';
 import type { Instance } from '../../calls/index.ts';
 import { limits } from '../limits.ts';
-import { frameLine, instance } from '../testing/lines.ts';
+import { frameLine, testInstance } from '../testing/lines.ts';
 import { encodeFrame } from '../wire.ts';
 import { LeasesCore } from './leases.ts';
 import type { LeasesEffect, LeasesEvent } from './leases-events.ts';
@@ -42,7 +42,7 @@ class Session {
       request: 1,
       nowMs: this.nowMs,
       service: 'a',
-      instance: instance(id, incarnation, extra),
+      instance: testInstance(id, incarnation, extra),
       leaseMs: 6000,
       sequence,
     });

@@ -5,8 +5,8 @@ import { type Registered, sameInstance, snapshotBytesOf } from '../instance.ts';
 import { limits } from '../limits.ts';
 import type { Change, Position } from '../watch-frame.ts';
 import { changeFrame, initialWatchFrames } from './beginning.ts';
-import { Fences } from './fences.ts';
-import { History } from './history.ts';
+import { FencedIncarnations } from './fences.ts';
+import { ChangeHistory } from './history.ts';
 import type { Held, LeasesEffect, LeasesEvent, LeasesReport, PutDecision } from './leases-events.ts';
 import { SelfPreservation } from './self-preservation.ts';
 
@@ -36,8 +36,8 @@ type WatchEvent = Extract<LeasesEvent, { type: 'watch' }>;
 export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
   readonly #epoch: string;
   readonly #services = new Map<string, Map<string, Lease>>();
-  readonly #history: History;
-  readonly #fences = new Fences();
+  readonly #history: ChangeHistory;
+  readonly #fences = new FencedIncarnations();
   readonly #hold = new SelfPreservation();
   #size = 0;
   #bytes = 0;
@@ -57,7 +57,7 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
     readonly historyMax?: number | undefined;
   }) {
     this.#epoch = options.epoch;
-    this.#history = new History(options.historyMax ?? limits.historyMax);
+    this.#history = new ChangeHistory(options.historyMax ?? limits.historyMax);
     this.#warmingMs = options.warmingMs ?? limits.warmingMs;
     this.#startedMs = options.nowMs;
     this.#warmUntilMs = options.nowMs + this.#warmingMs;

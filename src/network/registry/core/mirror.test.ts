@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { frameLine, instance } from '../testing/lines.ts';
+import { frameLine, testInstance } from '../testing/lines.ts';
 import type { Change, Position } from '../watch-frame.ts';
 import { MirrorCore } from './mirror.ts';
 import type { MirrorEffect, MirrorEvent, StoreStatus } from './mirror-events.ts';
@@ -25,7 +25,7 @@ const put = (revision: number): Change => ({
   kind: 'put',
   revision,
   service: 'a',
-  instance: instance(String(revision), 'i'),
+  instance: testInstance(String(revision), 'i'),
 });
 const upTo = (revision: number): Change[] => Array.from({ length: revision }, (_, n) => put(n + 1));
 
@@ -47,7 +47,7 @@ class Session {
   ): string[] {
     const instances = upTo(revision).map((change) => ({
       service: 'a',
-      instance: instance(String(change.revision), 'i'),
+      instance: testInstance(String(change.revision), 'i'),
     }));
     const changes = upTo(revision).slice(revision - kept);
     const word = this.word(revision, more);

@@ -4,7 +4,7 @@ import type { Registered } from '../instance.ts';
 import { limits } from '../limits.ts';
 import type { Change, Position } from '../watch-frame.ts';
 import { changeFrame, changesSince, initialWatchFrames } from './beginning.ts';
-import { History } from './history.ts';
+import { ChangeHistory } from './history.ts';
 import type { MirrorEffect, MirrorEvent, StoredChange, StoreStatus } from './mirror-events.ts';
 
 type WatchEvent = Extract<MirrorEvent, { type: 'watch' }>;
@@ -24,7 +24,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
   #position: Position | undefined;
   #warming = true;
   #services = new Map<string, Map<string, Instance>>();
-  #history: History;
+  #history: ChangeHistory;
   #loading = false;
   #loadRequestedMs = Number.NEGATIVE_INFINITY;
   /** A status that the store has confirmed and the mirror has not reached yet, and since when. */
@@ -41,7 +41,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
 
   constructor(options: { readonly nowMs: number; readonly historyMax?: number | undefined }) {
     this.#historyMax = options.historyMax ?? limits.historyMax;
-    this.#history = new History(this.#historyMax);
+    this.#history = new ChangeHistory(this.#historyMax);
     this.#aliveMs = options.nowMs;
     this.#failing = { sinceMs: Number.NEGATIVE_INFINITY, why: 'The registry has not reached Redis yet.' };
   }
@@ -143,7 +143,7 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
   #replace(to: Position, instances: readonly Registered[], changes: readonly Change[]): void {
     this.#services = new Map();
     for (const { service, instance } of instances) this.#show(service, instance);
-    this.#history = new History(this.#historyMax);
+    this.#history = new ChangeHistory(this.#historyMax);
     for (const change of changes) this.#history.append(change);
     this.#position = to;
   }

@@ -9,7 +9,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { after } from '../../../foundation/host/index.ts';
 import { freePort } from '../../../foundation/ports/index.ts';
 import { limits } from '../limits.ts';
-import { host } from '../testing/redis.ts';
+import { testHost } from '../testing/redis.ts';
 import { RedisServer } from '../testing/redis-server.ts';
 import { StoreSession } from '../testing/store-stage.ts';
 import { redisAddress } from './redis/address.ts';
@@ -24,7 +24,7 @@ async function startServer(...options: string[]): Promise<RedisServer> {
 }
 
 async function openSession(url: string): Promise<StoreSession> {
-  const store = new RedisStore({ host, address: redisAddress(url), warmingMs: 0 });
+  const store = new RedisStore({ host: testHost, address: redisAddress(url), warmingMs: 0 });
   onTestFinished(() => store.close());
   await store.begun();
   const stage = {
@@ -32,7 +32,7 @@ async function openSession(url: string): Promise<StoreSession> {
     events: [],
     holdMs: limits.massExpiryHoldMs,
     recoverMs: limits.massExpiryRecoverMs,
-    pass: (ms: number) => after(host.clock, ms),
+    pass: (ms: number) => after(testHost.clock, ms),
     until: async (condition: () => boolean) =>
       void (await within(5_000, () => expect(condition()).toBe(true))),
     stall: async () => {},
@@ -78,7 +78,7 @@ it.each([
     await within(5_000, async () =>
       expect((await session.answerToPut('a-2', 'i2')).result).toBe('unavailable'),
     );
-    await after(host.clock, 500);
+    await after(testHost.clock, 500);
     primary = next;
 
     await within(5_000, async () => {

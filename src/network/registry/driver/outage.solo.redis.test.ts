@@ -2,8 +2,8 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { after } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
 import type { PutOutcome, RemoveOutcome, StoreEvent } from '../store.ts';
-import { instance } from '../testing/lines.ts';
-import { host } from '../testing/redis.ts';
+import { testInstance } from '../testing/lines.ts';
+import { testHost } from '../testing/redis.ts';
 import { RedisServer } from '../testing/redis-server.ts';
 import { StoreSession, type WatchSession } from '../testing/store-stage.ts';
 import { redisAddress } from './redis/address.ts';
@@ -29,7 +29,7 @@ async function startServer(...options: string[]): Promise<RedisServer> {
 async function openSession(url: string, leaseMs = 60_000): Promise<StoreSession> {
   const events: StoreEvent[] = [];
   const observe = (event: StoreEvent) => events.push(event);
-  const store = new RedisStore({ host, address: redisAddress(url), observe, warmingMs: 500 });
+  const store = new RedisStore({ host: testHost, address: redisAddress(url), observe, warmingMs: 500 });
   stores.push(store);
   await store.begun();
   const stage = {
@@ -37,7 +37,7 @@ async function openSession(url: string, leaseMs = 60_000): Promise<StoreSession>
     events,
     holdMs: limits.massExpiryHoldMs,
     recoverMs: limits.massExpiryRecoverMs,
-    pass: (ms: number) => after(host.clock, ms),
+    pass: (ms: number) => after(testHost.clock, ms),
     until: (condition: () => boolean, what: string) => until(() => expect(condition(), what).toBe(true)),
     stall: async () => {},
     close: async () => {},
@@ -46,9 +46,9 @@ async function openSession(url: string, leaseMs = 60_000): Promise<StoreSession>
 }
 
 async function timed<T>(work: Promise<T>): Promise<{ readonly ms: number; readonly outcome: T }> {
-  const startMs = host.clock.nowMs();
+  const startMs = testHost.clock.nowMs();
   const outcome = await work;
-  return { ms: host.clock.nowMs() - startMs, outcome };
+  return { ms: testHost.clock.nowMs() - startMs, outcome };
 }
 
 /** Expects a put, a removal and a list to fail in time, each with an explanation. */
@@ -170,7 +170,7 @@ describe('when Redis comes back', { timeout: 60_000 }, () => {
     await until(async () => expect((await session.list()).position.epoch).not.toBe(before.epoch));
     const { position, warming, instances } = await session.list();
     expect([position.revision, warming]).toEqual([0, true]);
-    expect(instances).toEqual([{ service: 'a', instance: instance('a-1', 'i1') }]);
+    expect(instances).toEqual([{ service: 'a', instance: testInstance('a-1', 'i1') }]);
     expect(await session.put('a-2', 'i1')).toBe('fenced by its removal');
   });
 

@@ -20,7 +20,7 @@ import type { RedisAddress } from './redis/address.ts';
 import type { RedisConnection } from './redis/connection.ts';
 import { RedisFailure, redisFailure } from './redis/failures.ts';
 import { ChangeFeed } from './redis/feed.ts';
-import { RedisLeases, type Reply } from './redis/leases.ts';
+import { RedisLeases, type ScriptReply } from './redis/leases.ts';
 import { RedisLink } from './redis/link.ts';
 import { redisClock } from './redis/prologue.lua.ts';
 import { type RedisScript, runScript, type ScriptOutcome } from './redis/script.ts';
@@ -193,9 +193,9 @@ export class RedisStore implements RegistryStore {
    * caller.
    */
   #query<Outcome>(
-    query: (connection: RedisConnection) => Promise<Reply<Outcome>>,
+    query: (connection: RedisConnection) => Promise<ScriptReply<Outcome>>,
     done: (outcome: Unavailable) => void,
-    then: (reply: Reply<Outcome>, untilMs: number) => void,
+    then: (reply: ScriptReply<Outcome>, untilMs: number) => void,
   ): void {
     const { state } = this.#link;
     if (state instanceof RedisFailure) {
@@ -256,7 +256,7 @@ export class RedisStore implements RegistryStore {
     });
   }
 
-  #onTick({ word, reports }: Reply<undefined>): void {
+  #onTick({ word, reports }: ScriptReply<undefined>): void {
     if (this.#isClosed) return;
     if (this.#reached !== true) this.#observe({ type: 'store-reached' });
     this.#reached = true;

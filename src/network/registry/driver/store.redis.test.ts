@@ -1,6 +1,6 @@
 import { after } from '../../../foundation/host/index.ts';
 import type { StoreEvent } from '../store.ts';
-import { connectToRedis, host, isolatedRedisAddress, removeKeys } from '../testing/redis.ts';
+import { connectToRedis, isolatedRedisAddress, removeKeys, testHost } from '../testing/redis.ts';
 import { storeAcceptance } from '../testing/store-acceptance.ts';
 import { RedisStore } from './redis-store.ts';
 
@@ -14,11 +14,16 @@ storeAcceptance('Redis', async (options = {}) => {
   const events: StoreEvent[] = [];
   const open = async (): Promise<RedisStore> => {
     const settings = { massExpiryHoldMs: holdMs, massExpiryRecoverMs: recoverMs, ...options };
-    const store = new RedisStore({ ...settings, host, address, observe: (event) => events.push(event) });
+    const store = new RedisStore({
+      ...settings,
+      host: testHost,
+      address,
+      observe: (event) => events.push(event),
+    });
     await store.begun();
     return store;
   };
-  const pass = (ms: number): Promise<void> => after(host.clock, ms);
+  const pass = (ms: number): Promise<void> => after(testHost.clock, ms);
   let store = await open();
   return {
     get store() {
@@ -29,9 +34,9 @@ storeAcceptance('Redis', async (options = {}) => {
     recoverMs,
     pass,
     until: async (condition, what) => {
-      const endMs = host.clock.nowMs() + 20_000;
+      const endMs = testHost.clock.nowMs() + 20_000;
       while (!condition()) {
-        if (host.clock.nowMs() > endMs) throw new Error(`Waited in vain: ${what}.`);
+        if (testHost.clock.nowMs() > endMs) throw new Error(`Waited in vain: ${what}.`);
         await pass(2);
       }
     },

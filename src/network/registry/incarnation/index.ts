@@ -1,1 +1,1 @@
-export { mayReplace, newIncarnation, startOf } from './incarnation.ts';
+export { incarnationStartOf, mayReplace, newIncarnation } from './incarnation.ts';

@@ -1,7 +1,7 @@
 import type { Instance } from '../../calls/index.ts';
 import type { WatchFrame } from '../watch-frame.ts';
 
-export function instance(id: string, incarnation: string, extra: Partial<Instance> = {}): Instance {
+export function testInstance(id: string, incarnation: string, extra: Partial<Instance> = {}): Instance {
   return { id, incarnation, host: '127.0.0.1', port: 8080, state: 'ready', weight: 1, ...extra };
 }
 

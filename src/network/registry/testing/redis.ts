@@ -2,9 +2,9 @@ import { randomBytes } from 'node:crypto';
 import { createClient } from 'redis';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { type RedisAddress, redisAddress } from '../driver/redis/address.ts';
-import { keyNames } from '../driver/redis/prologue.lua.ts';
+import { redisKeyNames } from '../driver/redis/prologue.lua.ts';
 
-export const host = nodeHost({ faultsAllowed: true });
+export const testHost = nodeHost({ faultsAllowed: true });
 export const redisUrl = 'redis://127.0.0.1:6379';
 
 /** Returns the address of the test Redis with a unique key prefix. */
@@ -28,6 +28,6 @@ export async function connectToRedis(url = redisUrl) {
 /** Deletes the keys with this prefix. */
 export async function removeKeys({ url, prefix }: RedisAddress): Promise<void> {
   const client = await connectToRedis(url);
-  await client.del(keyNames.map((name) => prefix + name));
+  await client.del(redisKeyNames.map((name) => prefix + name));
   client.destroy();
 }

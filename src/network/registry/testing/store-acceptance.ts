@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { encodeFrame } from '../wire.ts';
-import { type MakeStoreStage, type OpenOptions, StoreSession } from './store-stage.ts';
+import { type MakeStoreFixture, type OpenOptions, StoreSession } from './store-stage.ts';
 
 /** A lease that is long enough not to expire during a test on a busy machine. */
 const longMs = 60_000;
@@ -14,7 +14,7 @@ const waiting = { timeout: testMs, concurrent: true };
 type Play = (session: StoreSession) => Promise<void>;
 
 /** Registers the tests that every `RegistryStore` must pass. */
-export function storeAcceptance(name: string, make: MakeStoreStage): void {
+export function storeAcceptance(name: string, make: MakeStoreFixture): void {
   const on = (leaseMs: number, options: OpenOptions, play: Play) => async () => {
     const stage = await make(options);
     try {

@@ -9,7 +9,7 @@ import type {
   WatchRequest,
 } from '../store.ts';
 import type { Position, WatchFrame } from '../watch-frame.ts';
-import { frameLine, instance } from './lines.ts';
+import { frameLine, testInstance } from './lines.ts';
 
 export interface OpenOptions {
   readonly warmingMs?: number;
@@ -17,7 +17,7 @@ export interface OpenOptions {
 }
 
 /** The environment of the store acceptance suite: one store and control over its time. */
-export interface StoreStage {
+export interface StoreFixture {
   /** The store, which starts empty. After `stall` it may be another object with the same leases. */
   readonly store: RegistryStore;
   readonly events: readonly StoreEvent[];
@@ -32,15 +32,15 @@ export interface StoreStage {
   close(): Promise<void>;
 }
 
-export type MakeStoreStage = (options?: OpenOptions) => Promise<StoreStage>;
+export type MakeStoreFixture = (options?: OpenOptions) => Promise<StoreFixture>;
 
 /** A concise test API for a store, which returns outcomes and frames as lines of text. */
 export class StoreSession {
-  readonly stage: StoreStage;
+  readonly stage: StoreFixture;
   readonly leaseMs: number;
   epoch = '';
 
-  constructor(stage: StoreStage, leaseMs: number) {
+  constructor(stage: StoreFixture, leaseMs: number) {
     this.stage = stage;
     this.leaseMs = leaseMs;
   }
@@ -62,7 +62,7 @@ export class StoreSession {
     leaseMs = this.leaseMs,
   ): Promise<PutOutcome> {
     const { promise, resolve } = Promise.withResolvers<PutOutcome>();
-    const what = instance(id, incarnation, extra);
+    const what = testInstance(id, incarnation, extra);
     this.stage.store.put({ service, instance: what, leaseMs, sequence }, resolve);
     return promise;
   }

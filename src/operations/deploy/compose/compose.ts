@@ -1,27 +1,27 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { identityOf } from '../../topology/index.ts';
-import { defaults } from '../limits.ts';
+import { deploymentDefaults } from '../limits.ts';
 import type { Deployment, Workload } from '../plan.ts';
-import { header, yamlText } from '../yaml.ts';
+import { generatedFileHeader, yamlText } from '../yaml.ts';
 import type { ImageBuild } from './container.ts';
 import {
-  after,
   type ComposeFragment,
-  type Container,
+  type ComposeService,
+  dependsOn,
   escapeForCompose,
   healthcheck,
   secretsVolume,
   unprivilegedSettings,
 } from './container.ts';
-import { elkPart, logstashVariables } from './elk.ts';
-import { databasePassword, postgresPart, postgresUrl } from './postgres.ts';
+import { elkFragment, logstashVariables } from './elk.ts';
+import { databasePassword, postgresFragment, postgresUrl } from './postgres.ts';
 import {
-  clusterNodes,
-  redisClusterPart,
+  redisClusterFragment,
+  redisClusterNodes,
   redisPassword,
   redisUrls,
-  registryNode,
-  registryRedisPart,
+  registryRedisFragment,
+  registryRedisNode,
 } from './redis.ts';
 
 /**
@@ -46,10 +46,10 @@ export function renderCompose(deployment: Deployment, image: string, build: Imag
   const onRedis = workloads.filter((each) => each.redisVariable).map(({ spec }) => spec.role);
   const parts = [
     appPart(deployment, image),
-    ...(databases.length > 0 ? [postgresPart(databases)] : []),
-    ...(onRedis.includes('registry') ? [registryRedisPart()] : []),
-    ...(onRedis.some((role) => role !== 'registry') ? [redisClusterPart()] : []),
-    ...(workloads.some(({ spec }) => spec.role === 'collector') ? [elkPart()] : []),
+    ...(databases.length > 0 ? [postgresFragment(databases)] : []),
+    ...(onRedis.includes('registry') ? [registryRedisFragment()] : []),
+    ...(onRedis.some((role) => role !== 'registry') ? [redisClusterFragment()] : []),
+    ...(workloads.some(({ spec }) => spec.role === 'collector') ? [elkFragment()] : []),
   ];
   const containers = [
     ['secrets', secretsContainer(parts, image, build)] as const,
@@ -70,7 +70,8 @@ export function renderCompose(deployment: Deployment, image: string, build: Imag
     services: Object.fromEntries(containers),
     volumes: Object.fromEntries(volumes.map((volume) => [volume, {}])),
   };
-  return `${header('compose')}# Start it with: docker compose up --build\n${yamlText(file, true)}`;
+  const header = generatedFileHeader('compose');
+  return `${header}# Start it with: docker compose up --build\n${yamlText(file, true)}`;
 }
 
 function appPart({ workloads, serviceIdentity }: Deployment, image: string): ComposeFragment {
@@ -78,7 +79,7 @@ function appPart({ workloads, serviceIdentity }: Deployment, image: string): Com
     image,
     pull_policy: 'never',
     ...unprivilegedSettings(),
-    stop_grace_period: `${defaults.stopGraceS}s`,
+    stop_grace_period: `${deploymentDefaults.stopGraceS}s`,
     healthcheck: check('/ready'),
   };
   const { HOST, HOLDFAST_REGISTRY, HOLDFAST_COLLECTOR } = workloads[0]?.env ?? {};
@@ -123,7 +124,11 @@ function appPart({ workloads, serviceIdentity }: Deployment, image: string): Com
 }
 
 /** Keeps every secret in its own volume, and copies each into the volumes of those that need it. */
-function secretsContainer(parts: readonly ComposeFragment[], image: string, build: ImageBuild): Container {
+function secretsContainer(
+  parts: readonly ComposeFragment[],
+  image: string,
+  build: ImageBuild,
+): ComposeService {
   const shares = parts.flatMap(({ secrets = {} }) => Object.entries(secrets));
   return {
     // The one image is built here, since every other container waits for this one.
@@ -148,7 +153,7 @@ function secretsContainer(parts: readonly ComposeFragment[], image: string, buil
   };
 }
 
-function containerOf(workload: Workload, instance: string, servers: readonly string[]): Container {
+function containerOf(workload: Workload, instance: string, servers: readonly string[]): ComposeService {
   const { spec, port, readyPath, volumeGiB, postgresVariable, redisVariable } = workload;
   return {
     command: ['holdfast', 'run', instance],
@@ -156,15 +161,15 @@ function containerOf(workload: Workload, instance: string, servers: readonly str
     ...(readyPath !== '/ready' && { healthcheck: check(readyPath) }),
     volumes: [secretsVolume(workload.name), ...(volumeGiB === undefined ? [] : [`${instance}:/data`])],
     depends_on: {
-      ...after('completed_successfully', ['secrets', ...(postgresVariable ? ['postgres-setup'] : [])]),
-      ...after('healthy', servers.includes(spec.role) ? [] : servers),
-      ...after('healthy', redisVariable ? redisNodesOf(workload) : []),
+      ...dependsOn('completed_successfully', ['secrets', ...(postgresVariable ? ['postgres-setup'] : [])]),
+      ...dependsOn('healthy', servers.includes(spec.role) ? [] : servers),
+      ...dependsOn('healthy', redisVariable ? redisNodesOf(workload) : []),
     },
   };
 }
 
 const redisNodesOf = ({ spec }: Workload): readonly string[] =>
-  spec.role === 'registry' ? [registryNode] : clusterNodes;
+  spec.role === 'registry' ? [registryRedisNode] : redisClusterNodes;
 
 function variablesOf(workload: Workload, instance: string): Record<string, string> {
   const { name, spec, port, instances, hasPeers, postgresVariable, redisVariable } = workload;

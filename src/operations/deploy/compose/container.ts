@@ -1,5 +1,5 @@
 /** One entry of `services` in a Compose file. */
-export interface Container {
+export interface ComposeService {
   readonly volumes?: readonly string[] | undefined;
   readonly [key: string]: unknown;
 }
@@ -7,7 +7,7 @@ export interface Container {
 /** Containers by name, and the `x-` fragments that they share. */
 export interface ComposeFragment {
   readonly fragments: Readonly<Record<string, object>>;
-  readonly containers: Readonly<Record<string, Container>>;
+  readonly containers: Readonly<Record<string, ComposeService>>;
   /** The secrets that each group of its containers may read, by the name given to `secretsVolume`. */
   readonly secrets?: Readonly<Record<string, readonly string[]>> | undefined;
 }
@@ -18,7 +18,11 @@ export const secretsVolume = (owner: string): string => `secrets-${owner}:/secre
 /** Keeps Compose from taking a dollar sign for one of its variables. */
 export const escapeForCompose = (text: string): string => text.replaceAll('$', () => '$$');
 
-export const bash = (script: string): string[] => ['bash', '-euc', escapeForCompose(script.trimStart())];
+export const bashCommand = (script: string): string[] => [
+  'bash',
+  '-euc',
+  escapeForCompose(script.trimStart()),
+];
 
 /** One string, because podman 4.3 splits the arguments of `CMD` at spaces and so runs only the first word. */
 export const healthcheck = (script: string): object => ({
@@ -28,8 +32,10 @@ export const healthcheck = (script: string): object => ({
   start_period: '120s',
 });
 
-export const after = (condition: 'healthy' | 'completed_successfully', names: readonly string[]): object =>
-  Object.fromEntries(names.map((name) => [name, { condition: `service_${condition}` }]));
+export const dependsOn = (
+  condition: 'healthy' | 'completed_successfully',
+  names: readonly string[],
+): object => Object.fromEntries(names.map((name) => [name, { condition: `service_${condition}` }]));
 
 /** Settings for a container that needs no privileges and writes to its volumes only. */
 export const unprivilegedSettings = (): object => ({

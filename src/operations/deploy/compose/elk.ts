@@ -1,6 +1,6 @@
 import type { ProcessSpec } from '../../topology/index.ts';
-import { images } from '../limits.ts';
-import { bash, type ComposeFragment, healthcheck } from './container.ts';
+import { containerImages } from '../limits.ts';
+import { bashCommand, type ComposeFragment, healthcheck } from './container.ts';
 
 /** curl retries instead of relying on a health check, whose failure would fail `docker compose up`. */
 const send = `cd /elk
@@ -33,19 +33,19 @@ export function logstashVariables({ env, deploy }: ProcessSpec): Record<string, 
  * The profile `elk`. No container waits for one of these, so their failure stops nothing else. Elasticsearch
  * has no authentication here, so only Kibana is published, on loopback.
  */
-export function elkPart(): ComposeFragment {
+export function elkFragment(): ComposeFragment {
   const optional = () => ({ profiles: ['elk'], restart: 'unless-stopped' });
   const check = (url: string) => healthcheck(`curl -sf -o /dev/null "${url}"`);
   const setup = (script: string) => ({
-    image: images.elasticsearch,
+    image: containerImages.elasticsearch,
     ...optional(),
     restart: 'no',
-    entrypoint: bash(script),
+    entrypoint: bashCommand(script),
     volumes: ['./deploy/elk:/elk:ro'],
   });
   const containers = {
     elasticsearch: {
-      image: images.elasticsearch,
+      image: containerImages.elasticsearch,
       ...optional(),
       environment: {
         'discovery.type': 'single-node',
@@ -56,7 +56,7 @@ export function elkPart(): ComposeFragment {
       healthcheck: check('http://localhost:9200/_cluster/health?wait_for_status=yellow&timeout=2s'),
     },
     kibana: {
-      image: images.kibana,
+      image: containerImages.kibana,
       ...optional(),
       environment: { ELASTICSEARCH_HOSTS: 'http://elasticsearch:9200' },
       ports: ['127.0.0.1:5601:5601'],
@@ -65,9 +65,9 @@ export function elkPart(): ComposeFragment {
     'elk-setup': setup(setUpElasticsearch),
     'kibana-setup': setup(setUpKibana),
     logstash: {
-      image: images.logstash,
+      image: containerImages.logstash,
       ...optional(),
-      entrypoint: bash(startLogstash),
+      entrypoint: bashCommand(startLogstash),
       // The collector does not send again what Logstash has accepted, so its queue is on disk.
       environment: { LS_JAVA_OPTS: '-Xms256m -Xmx256m', QUEUE_TYPE: 'persisted' },
       volumes: [

@@ -1,8 +1,8 @@
-import { images } from '../limits.ts';
+import { containerImages } from '../limits.ts';
 import {
-  after,
-  bash,
+  bashCommand,
   type ComposeFragment,
+  dependsOn,
   healthcheck,
   secretsVolume,
   unprivilegedSettings,
@@ -82,22 +82,22 @@ export const postgresUrl = (database: string): string =>
 const owner = 'postgres.cluster';
 
 /** A primary and two replicas. A commit waits for one replica. Promotion is left to the operator. */
-export function postgresPart(databases: readonly string[]): ComposeFragment {
+export function postgresFragment(databases: readonly string[]): ComposeFragment {
   const environment = {
     HOST: '0.0.0.0',
     PGDATA: '/var/lib/postgresql/data/cluster',
     PRIMARY: `postgres://postgres@${hosts}/postgres?target_session_attrs=primary&${timeouts}`,
   };
   const shared = {
-    image: images.postgres,
+    image: containerImages.postgres,
     user: 'postgres',
     ...unprivilegedSettings(),
     shm_size: '256m',
     stop_signal: 'SIGINT',
     stop_grace_period: '60s',
-    entrypoint: bash(start),
+    entrypoint: bashCommand(start),
     healthcheck: healthcheck('pg_isready -qh /tmp -U postgres'),
-    depends_on: after('completed_successfully', ['secrets']),
+    depends_on: dependsOn('completed_successfully', ['secrets']),
   };
   const [first, ...others] = nodes;
   const node = (name: string) => ({
@@ -117,11 +117,11 @@ export function postgresPart(databases: readonly string[]): ComposeFragment {
       'postgres-setup': {
         '<<': shared,
         restart: 'no',
-        entrypoint: bash(setup(databases)),
+        entrypoint: bashCommand(setup(databases)),
         healthcheck: { disable: true },
         environment: { PRIMARY: environment.PRIMARY },
         volumes: [secretsVolume(owner)],
-        depends_on: after('healthy', nodes),
+        depends_on: dependsOn('healthy', nodes),
       },
     },
   };

@@ -1,20 +1,20 @@
-import { images } from '../limits.ts';
+import { containerImages } from '../limits.ts';
 import {
-  after,
-  bash,
+  bashCommand,
   type ComposeFragment,
-  type Container,
+  type ComposeService,
+  dependsOn,
   healthcheck,
   secretsVolume,
   unprivilegedSettings,
 } from './container.ts';
 
-export const clusterNodes = [1, 2, 3, 4, 5, 6].map((number) => `redis-${number}`);
-export const registryNode = 'registry-redis';
+export const redisClusterNodes = [1, 2, 3, 4, 5, 6].map((number) => `redis-${number}`);
+export const registryRedisNode = 'registry-redis';
 
 /** Write access to the registry's Redis allows registering as any service, so it has its own password. */
 export const redisPassword = (nodes: readonly string[]): string =>
-  nodes.includes(registryNode) ? 'registry-redis-password' : 'redis-password';
+  nodes.includes(registryRedisNode) ? 'registry-redis-password' : 'redis-password';
 
 export const redisUrls = (nodes: readonly string[]): string =>
   nodes.map((name) => `redis://:{secret:${redisPassword(nodes)}}@${name}:6379`).join();
@@ -67,37 +67,37 @@ ${serve([
 const cli = 'export REDISCLI_AUTH=$(cat /secrets/*redis-password)\nredis-cli -h "$HOST"';
 
 const server = (script: string, check: string): object => ({
-  image: images.redis,
+  image: containerImages.redis,
   user: 'redis',
   ...unprivilegedSettings(),
-  entrypoint: bash(script),
+  entrypoint: bashCommand(script),
   healthcheck: healthcheck(`${cli} ${check}\n`),
-  depends_on: after('completed_successfully', ['secrets']),
+  depends_on: dependsOn('completed_successfully', ['secrets']),
 });
 
-const own = (name: string, owner: string): Container => ({
+const own = (name: string, owner: string): ComposeService => ({
   environment: { HOST: '0.0.0.0', NODE: name },
   volumes: [`${name}:/data`, secretsVolume(owner)],
 });
 
 /** A Redis Cluster for caches: three primaries with one replica each. */
-export function redisClusterPart(): ComposeFragment {
+export function redisClusterFragment(): ComposeFragment {
   const shared = server(clusterNode, 'cluster info | grep -q cluster_state:ok');
   return {
     fragments: { 'x-redis': shared },
     containers: Object.fromEntries(
-      clusterNodes.map((name) => [name, { '<<': shared, ...own(name, 'redis.cluster') }]),
+      redisClusterNodes.map((name) => [name, { '<<': shared, ...own(name, 'redis.cluster') }]),
     ),
-    secrets: { 'redis.cluster': [redisPassword(clusterNodes)] },
+    secrets: { 'redis.cluster': [redisPassword(redisClusterNodes)] },
   };
 }
 
 /** The registry needs one Redis that never evicts keys. */
-export function registryRedisPart(): ComposeFragment {
+export function registryRedisFragment(): ComposeFragment {
   const settings = server(serve(['appendonly yes']), 'ping | grep -q PONG');
   return {
     fragments: {},
-    containers: { [registryNode]: { ...settings, ...own(registryNode, 'redis.registry') } },
-    secrets: { 'redis.registry': [redisPassword([registryNode])] },
+    containers: { [registryRedisNode]: { ...settings, ...own(registryRedisNode, 'redis.registry') } },
+    secrets: { 'redis.registry': [redisPassword([registryRedisNode])] },
   };
 }

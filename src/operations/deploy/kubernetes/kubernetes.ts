@@ -1,8 +1,8 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { defaults } from '../limits.ts';
+import { deploymentDefaults } from '../limits.ts';
 import type { Deployment, Workload } from '../plan.ts';
-import { header, yamlText } from '../yaml.ts';
-import { isGateway, policiesOf, routeOf } from './network.ts';
+import { generatedFileHeader, yamlText } from '../yaml.ts';
+import { ingressRouteOf, isGateway, networkPoliciesOf } from './network.ts';
 import { certificatesOf, dnsNamesOf, podMonitorOf, tlsSecretOf } from './operators.ts';
 import type { KubernetesOptions } from './options.ts';
 import { labelsOf, metricsTokenKey, type PodOptions, podTemplate, secretKeysOf } from './pod.ts';
@@ -22,7 +22,7 @@ export function renderKubernetes(deployment: Deployment, options: KubernetesOpti
   const { image, issuer, prometheusNamespace, ingress } = options;
   checkOptions(deployment, options);
   const documents = new Map([
-    ['namespace.yaml', [namespaceOf(project), ...policiesOf(deployment, options)]],
+    ['namespace.yaml', [namespaceOf(project), ...networkPoliciesOf(deployment, options)]],
   ]);
   for (const each of workloads) {
     const tlsSecret = tlsSecretOf(each, deployment, options);
@@ -30,7 +30,7 @@ export function renderKubernetes(deployment: Deployment, options: KubernetesOpti
   }
   if (issuer) documents.set('certificates.yaml', certificatesOf(deployment, options));
   if (prometheusNamespace) documents.set('monitoring.yaml', [podMonitorOf(deployment, options)]);
-  if (ingress) documents.set('ingress.yaml', [routeOf(deployment, ingress)]);
+  if (ingress) documents.set('ingress.yaml', [ingressRouteOf(deployment, ingress)]);
   const [, newName, newTag, digest] = /^(.+?)(?::([\w.-]+))?(?:@(.+))?$/.exec(image) ?? [];
   const kustomization = {
     apiVersion: 'kustomize.config.k8s.io/v1beta1',
@@ -41,7 +41,7 @@ export function renderKubernetes(deployment: Deployment, options: KubernetesOpti
   };
   documents.set('kustomization.yaml', [kustomization]);
   const textOf = (objects: readonly object[]): string =>
-    header('kubernetes') + objects.map((each) => yamlText(each)).join('---\n');
+    generatedFileHeader('kubernetes') + objects.map((each) => yamlText(each)).join('---\n');
   const keys = workloads.flatMap((each) => Object.values(secretKeysOf(each)));
   return {
     files: new Map([...documents].map(([file, objects]) => [file, textOf(objects)])),
@@ -90,7 +90,7 @@ function objectsOf(workload: Workload, options: PodOptions): object[] {
   const isFixed = isStateful || replicas === 1 || spec.role === 'registry';
   const most = Math.max(
     replicas,
-    spec.deploy?.instancesMax ?? (isFixed ? 0 : replicas * defaults.scaleFactor),
+    spec.deploy?.instancesMax ?? (isFixed ? 0 : replicas * deploymentDefaults.scaleFactor),
   );
   const service = { selector: labels, ports: [{ name: 'main', port }] };
   const budget =
@@ -127,7 +127,7 @@ function objectsOf(workload: Workload, options: PodOptions): object[] {
 }
 
 function scaling(name: string, minReplicas: number, maxReplicas: number): object {
-  const target = { type: 'Utilization', averageUtilization: defaults.cpuTargetPercent };
+  const target = { type: 'Utilization', averageUtilization: deploymentDefaults.cpuTargetPercent };
   return {
     scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name },
     minReplicas,

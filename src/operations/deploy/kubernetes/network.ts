@@ -4,7 +4,7 @@ import type { Ingress, KubernetesOptions } from './options.ts';
 import { labelsOf, projectLabel } from './pod.ts';
 
 /** Pods accept connections from the project's pods, from the scraper, and on the gateway from its clients. */
-export function policiesOf({ name, workloads }: Deployment, options: KubernetesOptions): object[] {
+export function networkPoliciesOf({ name, workloads }: Deployment, options: KubernetesOptions): object[] {
   const { ingress, prometheusNamespace } = options;
   const members = { matchLabels: { [projectLabel]: name } };
   const gateways = workloads.filter(isGateway);
@@ -45,7 +45,7 @@ const sourcesOf = ({ proxies }: Ingress): object[] =>
     : proxies.cidrs.map((cidr) => ({ ipBlock: { cidr } }));
 
 /** An Ingress or an HTTPRoute that sends all requests for the host to the gateway. */
-export function routeOf({ workloads }: Deployment, { host, through }: Ingress): object {
+export function ingressRouteOf({ workloads }: Deployment, { host, through }: Ingress): object {
   const { name, port } = must(workloads.find(isGateway), 'a gateway');
   if ('className' in through) {
     const paths = [

@@ -1,4 +1,4 @@
-import { defaults, userId } from '../limits.ts';
+import { containerUserId, deploymentDefaults } from '../limits.ts';
 import type { Workload } from '../plan.ts';
 import type { Ingress } from './options.ts';
 
@@ -51,12 +51,12 @@ export function podTemplate(workload: Workload, options: PodOptions): object {
       // Kubernetes would add variables such as KVS_PORT for each Service, which the application may use for
       // something else.
       enableServiceLinks: false,
-      terminationGracePeriodSeconds: defaults.stopGraceS,
+      terminationGracePeriodSeconds: deploymentDefaults.stopGraceS,
       securityContext: {
         runAsNonRoot: true,
-        runAsUser: userId,
-        runAsGroup: userId,
-        fsGroup: userId,
+        runAsUser: containerUserId,
+        runAsGroup: containerUserId,
+        fsGroup: containerUserId,
         fsGroupChangePolicy: 'OnRootMismatch',
         seccompProfile: { type: 'RuntimeDefault' },
       },
@@ -89,7 +89,7 @@ function spreadOf(matchLabels: Record<string, string>): object {
 
 function containerOf(workload: Workload, options: PodOptions): object {
   const { name, spec, port, readyPath, volumeGiB } = workload;
-  const { cpu = defaults.cpu, memoryMiB = defaults.memoryMiB } = spec.deploy ?? {};
+  const { cpu = deploymentDefaults.cpu, memoryMiB = deploymentDefaults.memoryMiB } = spec.deploy ?? {};
   const probe = (path: string | undefined): object =>
     path === undefined ? { tcpSocket: { port } } : { httpGet: { path, port } };
   // A `command` service with mutual TLS refuses an HTTP probe, which has no certificate.
@@ -129,7 +129,7 @@ function variablesOf(workload: Workload, { project, tlsSecret, ingress }: PodOpt
   const field = (fieldPath: string): object => ({ fieldRef: { fieldPath } });
   const values = {
     ...workload.env,
-    HOLDFAST_DRAIN_DELAY_MS: String(defaults.drainDelayMs),
+    HOLDFAST_DRAIN_DELAY_MS: String(deploymentDefaults.drainDelayMs),
     ...(tlsSecret
       ? {
           HOLDFAST_TLS_CERT: '/tls/tls.crt',

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { vi } from 'vitest';
 import { freePort } from '../../../application/service/testing/index.ts';
-import { run } from './podman.ts';
+import { runProgram } from './podman.ts';
 import { longWaitOptions } from './visit.ts';
 
 /** A Kubernetes API server, controller manager and scheduler on loopback. There is no kubelet. */
@@ -49,7 +49,7 @@ export class ControlPlane {
 
   async kubectl(args: readonly string[], input?: object): Promise<string> {
     const all = [this.#config, `--cache-dir=${this.folder}/cache`, ...args];
-    return String(await run('kubectl', all, { input: JSON.stringify(input) ?? '' }));
+    return String(await runProgram('kubectl', all, { input: JSON.stringify(input) ?? '' }));
   }
 
   async stop(): Promise<void> {

@@ -5,8 +5,8 @@ import { tmpdir, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-export const repository = fileURLToPath(new URL('../../../..', import.meta.url));
-export const bin = join(repository, 'src/cli/bin.mjs');
+export const repositoryRoot = fileURLToPath(new URL('../../../..', import.meta.url));
+export const holdfastBin = join(repositoryRoot, 'src/cli/bin.mjs');
 
 export interface RunOptions {
   readonly cwd?: string;
@@ -17,7 +17,7 @@ export interface RunOptions {
 }
 
 /** Resolves to a program's standard output. Rejects with its output if it fails. */
-export async function run(
+export async function runProgram(
   program: string,
   args: readonly string[],
   options: RunOptions = {},
@@ -66,7 +66,7 @@ export class Podman {
   }
 
   async run(...args: string[]): Promise<string> {
-    return String(await run('podman', args, this.as)).trim();
+    return String(await runProgram('podman', args, this.as)).trim();
   }
 
   /** Serves Docker's API at `DOCKER_HOST`. */
@@ -101,9 +101,9 @@ export class Podman {
     fs.mkdirSync(`${root}/tmp`, { recursive: true });
     fs.chmodSync(`${root}/tmp`, 0o1777);
     fs.chmodSync(root, 0o755);
-    const input = await run('tar', ['c', '--owner=0', '--group=0', '-C', root, '.']);
+    const input = await runProgram('tar', ['c', '--owner=0', '--group=0', '-C', root, '.']);
     fs.rmSync(root, { recursive: true });
-    await run('podman', ['import', ...changes.flatMap((each) => ['-c', each]), '-', image], {
+    await runProgram('podman', ['import', ...changes.flatMap((each) => ['-c', each]), '-', image], {
       ...this.as,
       input,
     });

@@ -8,13 +8,13 @@ import { expect } from 'vitest';
 const root = path.resolve(import.meta.dirname, '../../../..');
 
 /** An `sh` block of a guide, and the `text` block after it, in which `...` stands for any text. */
-export interface Step {
+export interface GuideStep {
   readonly heading: string;
   readonly script: string;
   readonly expected: string | undefined;
 }
 
-export function stepsOf(page: string): Step[] {
+export function guideStepsOf(page: string): GuideStep[] {
   const sections = readFileSync(path.join(root, `docs/${page}.md`), 'utf8').split('\n## ');
   return sections.flatMap((section) => {
     const [heading = ''] = section.split('\n');
@@ -51,7 +51,7 @@ export class Terminal {
    * Runs a step and checks its output. A step that only reads logs or a saga's state is repeated until it
    * matches.
    */
-  async follow({ heading, script, expected }: Step): Promise<void> {
+  async follow({ heading, script, expected }: GuideStep): Promise<void> {
     const pattern = patternOf(expected ?? '');
     const isEventual = /^(holdfast logs|api \S+ GET \/transactions)/m.test(script);
     if (isEventual) {

@@ -10,17 +10,17 @@ const restMs = 500;
 const readers = 6;
 
 /** Steady writes to kvs, the toy store and the barbershop through the gateway, with their results. */
-export class Writers {
+export class BackgroundWriters {
   acknowledged: { readonly store: string; readonly check: () => Promise<void> }[] = [];
   readonly failures: string[] = [];
   readonly #writers: Record<string, Writer>;
   #isStopped = true;
   #running: Promise<unknown> = Promise.resolve();
 
-  static async open(visit: ExampleClient): Promise<Writers> {
+  static async open(visit: ExampleClient): Promise<BackgroundWriters> {
     const { data: toys } = await visit.must('GET', '/toystore/products');
     const barber = await visit.join('barber', 'employee');
-    return new Writers({
+    return new BackgroundWriters({
       async kvs() {
         const path = `/kvs-service/kvs/${randomUUID()}`;
         const value = randomUUID();

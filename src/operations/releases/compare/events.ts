@@ -1,25 +1,25 @@
 import type { ByName, DeclaredConsumer, DeclaredSchema, DeclaredService } from '../declarations/wire.ts';
-import { addedTo, breaking, type Change, entryOf, warning } from './change.ts';
+import { addedEntries, breakingChange, ownEntryOf, type ReleaseChange, warningChange } from './change.ts';
 import { compareValues } from './values.ts';
 
 export function compareConsumers(
   service: string,
   before: DeclaredService,
   after: DeclaredService,
-): Change[] {
-  const added = addedTo(before.consumers, after.consumers);
+): ReleaseChange[] {
+  const added = addedEntries(before.consumers, after.consumers);
 
   return Object.entries(before.consumers).flatMap(([name, old]) => {
     const id = `consumer:${service}.${name}`;
-    const current = entryOf(after.consumers, name);
+    const current = ownEntryOf(after.consumers, name);
     if (current !== undefined) return compareConsumer(id, old, current);
 
     const successors = added.filter(([, { source }]) => source === old.source).map(([each]) => each);
     if (successors.length > 0) {
       const problem = `It is gone, and ${successors.join(' or ')} would handle every retained event again.`;
-      return breaking(id, problem, `If it was renamed, give it formerName: '${name}'.`);
+      return breakingChange(id, problem, `If it was renamed, give it formerName: '${name}'.`);
     }
-    return breaking(
+    return breakingChange(
       id,
       `It is removed, so its unread events are never handled, and ${old.source} keeps them forever.`,
       `Accept this, and after the rollout run: npx holdfast events forget ${old.source} ${service}/${name}`,
@@ -27,13 +27,13 @@ export function compareConsumers(
   });
 }
 
-function compareConsumer(id: string, old: DeclaredConsumer, current: DeclaredConsumer): Change[] {
+function compareConsumer(id: string, old: DeclaredConsumer, current: DeclaredConsumer): ReleaseChange[] {
   if (old.source !== current.source || old.partitions !== current.partitions) {
     const problem =
       `It has read ${old.source} in ${old.partitions} partitions, so the service would refuse to start ` +
       `with ${current.source} in ${current.partitions}.`;
     return [
-      breaking(
+      breakingChange(
         id,
         problem,
         'Restore that. A consumer with a new name may differ, and starts from the oldest event.',
@@ -41,15 +41,15 @@ function compareConsumer(id: string, old: DeclaredConsumer, current: DeclaredCon
     ];
   }
 
-  const dropped = addedTo(current.events, old.events).map(([event]) =>
-    breaking(
+  const dropped = addedEntries(current.events, old.events).map(([event]) =>
+    breakingChange(
       id,
       `It no longer handles ${event}: unread ones are skipped, and parked ones fail.`,
       'Keep the type in "on" until none is left.',
     ),
   );
-  const gained = addedTo(old.events, current.events).map(([event]) =>
-    warning(
+  const gained = addedEntries(old.events, current.events).map(([event]) =>
+    warningChange(
       id,
       `Its old instances skip ${event} during the rollout.`,
       'If none may be missed, publish it in a later release, or give it a consumer of its own.',
@@ -62,7 +62,7 @@ function compareConsumer(id: string, old: DeclaredConsumer, current: DeclaredCon
 export function compareEvents(
   before: readonly DeclaredService[],
   after: readonly DeclaredService[],
-): Change[] {
+): ReleaseChange[] {
   const oldWriters = schemasByEvent(before.map(({ publishes }) => publishes));
   const newWriters = schemasByEvent(after.map(({ publishes }) => publishes));
   const oldReaders = schemasByEvent(before.flatMap(consumedBy));
@@ -81,7 +81,7 @@ export function compareEvents(
       const isAbandoned = oldWriters.has(event) && newReaders.has(event);
       const problem = 'It is no longer published, and a consumer still waits for it.';
       return isAbandoned
-        ? [...stored, warning(id, problem, 'Publish it until no consumer needs it.')]
+        ? [...stored, warningChange(id, problem, 'Publish it until no consumer needs it.')]
         : stored;
     }
 

@@ -1,19 +1,23 @@
 import type { DeclaredQueue, DeclaredService } from '../declarations/wire.ts';
-import { addedTo, breaking, type Change, entryOf, warning } from './change.ts';
+import { addedEntries, breakingChange, ownEntryOf, type ReleaseChange, warningChange } from './change.ts';
 import { compareValues } from './values.ts';
 
-export function compareQueues(service: string, before: DeclaredService, after: DeclaredService): Change[] {
-  const added = addedTo(before.queues, after.queues);
+export function compareQueues(
+  service: string,
+  before: DeclaredService,
+  after: DeclaredService,
+): ReleaseChange[] {
+  const added = addedEntries(before.queues, after.queues);
 
   return Object.entries(before.queues).flatMap(([name, old]) => {
     const id = `${old.kind}:${service}.${name}`;
-    const current = entryOf(after.queues, name);
+    const current = ownEntryOf(after.queues, name);
     if (current === undefined) {
       const successors = added.filter(([, { kind }]) => kind === old.kind).map(([each]) => each);
       return describeRemoval(id, name, old, successors);
     }
     if (current.kind !== old.kind)
-      return breaking(
+      return breakingChange(
         id,
         `It becomes a ${current.kind}, which cannot run what is stored.`,
         `Give the ${current.kind} another name.`,
@@ -43,11 +47,11 @@ function describeRemoval(
   name: string,
   { kind }: DeclaredQueue,
   successors: readonly string[],
-): Change {
+): ReleaseChange {
   const rename = `If it was renamed to ${successors.join(' or ')}, give that formerName: '${name}'.`;
   if (kind === 'job') {
     const keep = 'Stop enqueuing it first, and remove its handler when `holdfast jobs ls` shows none.';
-    return breaking(
+    return breakingChange(
       id,
       'It is gone, so its stored jobs would never run.',
       successors.length > 0 ? `${rename} Otherwise: ${keep}` : keep,
@@ -55,8 +59,12 @@ function describeRemoval(
   }
 
   if (successors.length > 0)
-    return breaking(id, 'It is gone, and a new schedule would run beside it during the rollout.', rename);
-  return warning(
+    return breakingChange(
+      id,
+      'It is gone, and a new schedule would run beside it during the rollout.',
+      rename,
+    );
+  return warningChange(
     id,
     'It is removed, so an unfinished run stays without a handler.',
     'Cancel that with `holdfast jobs cancel`.',

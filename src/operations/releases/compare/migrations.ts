@@ -1,6 +1,6 @@
 import type { DeclaredMigration, DeclaredService } from '../declarations/wire.ts';
-import { breaking, type Change, warning } from './change.ts';
-import { applyStatements, type Column, type Table, type Tables } from './tables.ts';
+import { breakingChange, type ReleaseChange, warningChange } from './change.ts';
+import { applyStatements, type SqlColumn, type SqlTable, type SqlTables } from './tables.ts';
 
 const removeLater =
   'Keep it, and add any replacement beside it. Remove it in a release after the last one that uses it.';
@@ -9,7 +9,7 @@ export function compareMigrations(
   service: string,
   before: DeclaredService,
   after: DeclaredService,
-): Change[] {
+): ReleaseChange[] {
   const idOf = (index: number): string => `migration:${service}.${index + 1}`;
   const edits = before.migrations.flatMap((old, index) =>
     compareApplied(idOf(index), old, index, after.migrations),
@@ -35,11 +35,11 @@ function compareApplied(
   old: DeclaredMigration,
   index: number,
   all: readonly DeclaredMigration[],
-): Change[] {
+): ReleaseChange[] {
   const current = all[index];
   if (current === undefined)
     return [
-      breaking(
+      breakingChange(
         id,
         'It is removed, although databases have applied it.',
         'Restore it, and append one that undoes it.',
@@ -51,43 +51,49 @@ function compareApplied(
       old.checksum === 'function' && String(old.statements) !== String(current.statements);
     const problem = 'Its function sends other statements, which databases that have applied it never get.';
     return isEditedFunction && current.checksum === 'function'
-      ? [breaking(id, problem, 'Restore it, and append a new one.')]
+      ? [breakingChange(id, problem, 'Restore it, and append a new one.')]
       : [];
   }
 
   const position = all.findIndex(({ checksum }) => checksum === old.checksum && checksum !== 'function');
   if (position >= 0) {
     const problem = `It moves to position ${position + 1}, so the service would refuse to start.`;
-    return [breaking(id, problem, 'Move it back, and append new migrations at the end.')];
+    return [breakingChange(id, problem, 'Move it back, and append new migrations at the end.')];
   }
   const remedy =
     'Restore it, and append a new one. ' +
     `If both texts have the same effect, write it as { up, replaces: ['${old.checksum}'] }.`;
-  return [breaking(id, 'It is edited, so the service would refuse to start.', remedy)];
+  return [breakingChange(id, 'It is edited, so the service would refuse to start.', remedy)];
 }
 
-function describePending(id: string, { isBreaking, statements }: DeclaredMigration): Change[] {
+function describePending(id: string, { isBreaking, statements }: DeclaredMigration): ReleaseChange[] {
   if (isBreaking) {
     const problem =
       'It is marked as breaking, so an old instance cannot start again, and there is no rollback.';
-    return [breaking(id, problem, 'Take a backup, stop the old instances first, and accept this.')];
+    return [breakingChange(id, problem, 'Take a backup, stop the old instances first, and accept this.')];
   }
   if (statements !== undefined) return [];
   return [
-    warning(id, 'Its function needs a database, so it was not checked.', 'Run `holdfast simulate --from`.'),
+    warningChange(
+      id,
+      'Its function needs a database, so it was not checked.',
+      'Run `holdfast simulate --from`.',
+    ),
   ];
 }
 
-function tablesAfter(migrations: readonly DeclaredMigration[]): Tables {
-  const tables: Tables = new Map();
+function tablesAfter(migrations: readonly DeclaredMigration[]): SqlTables {
+  const tables: SqlTables = new Map();
   for (const sql of migrations.flatMap(({ statements = [] }) => statements)) applyStatements(tables, sql);
   return tables;
 }
 
-function compareTable(subject: string, old: Table, current: Table | undefined): Change[] {
+function compareTable(subject: string, old: SqlTable, current: SqlTable | undefined): ReleaseChange[] {
   const id = `table:${subject}`;
   if (current === undefined)
-    return [breaking(id, 'It is dropped or renamed, and old instances may still use it.', removeLater)];
+    return [
+      breakingChange(id, 'It is dropped or renamed, and old instances may still use it.', removeLater),
+    ];
   // A view in place of a table has columns that are not known.
   if (current.columns.size === 0) return [];
 
@@ -104,7 +110,7 @@ function compareTable(subject: string, old: Table, current: Table | undefined): 
     .filter((constraint) => !old.constraints.has(constraint))
     .filter(concernsOldColumns)
     .map((constraint) =>
-      warning(
+      warningChange(
         id,
         `The new constraint "${compact(constraint)}" may refuse stored rows, or writes of old instances.`,
         'Check the stored rows, and release code that keeps the rule first.',
@@ -113,12 +119,18 @@ function compareTable(subject: string, old: Table, current: Table | undefined): 
   return [...columns, ...constraints];
 }
 
-const isRequired = (column: Column | undefined): boolean =>
+const isRequired = (column: SqlColumn | undefined): boolean =>
   column?.isNotNull === true && !column.hasDefault;
 
-function compareColumn(id: string, old: Column | undefined, current: Column | undefined): Change[] {
+function compareColumn(
+  id: string,
+  old: SqlColumn | undefined,
+  current: SqlColumn | undefined,
+): ReleaseChange[] {
   if (current === undefined)
-    return [breaking(id, 'It is dropped or renamed, and old instances may still use it.', removeLater)];
+    return [
+      breakingChange(id, 'It is dropped or renamed, and old instances may still use it.', removeLater),
+    ];
 
   const forbidsNull = old?.isNotNull === false && current.isNotNull;
   if (forbidsNull || (isRequired(current) && !isRequired(old))) {
@@ -126,13 +138,13 @@ function compareColumn(id: string, old: Column | undefined, current: Column | un
     const remedy = forbidsNull
       ? 'Release code that always writes it first, and add NOT NULL in a later release.'
       : 'Give it a default, or allow NULL.';
-    return [breaking(id, problem, remedy)];
+    return [breakingChange(id, problem, remedy)];
   }
 
   if (old === undefined || isWidened(old.type, current.type)) return [];
   const problem = `Its type changes from ${compact(old.type)} to ${compact(current.type)} under old code.`;
   return [
-    breaking(
+    breakingChange(
       id,
       problem,
       'Add a column of the new type, and write both until no release reads the old one.',

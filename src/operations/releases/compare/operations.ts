@@ -1,5 +1,5 @@
 import type { DeclaredOperation, DeclaredService } from '../declarations/wire.ts';
-import { breaking, type Change, entryOf } from './change.ts';
+import { breakingChange, ownEntryOf, type ReleaseChange } from './change.ts';
 import { compareValues } from './values.ts';
 
 const addBeside = 'Keep the operation as it was, and add a new one beside it.';
@@ -11,24 +11,24 @@ export function compareOperations(
   service: string,
   before: DeclaredService,
   after: DeclaredService,
-): Change[] {
+): ReleaseChange[] {
   return Object.entries(before.operations).flatMap(([name, old]) => {
     const id = `operation:${service}.${name}`;
     const current =
       Object.values(after.operations).find((each) => routeOf(each) === routeOf(old)) ??
-      entryOf(after.operations, name);
+      ownEntryOf(after.operations, name);
     if (current !== undefined)
       return [...compareTerms(id, old, current), ...compareSchemas(id, old, current)];
 
     const remedy = 'Keep it, and remove it in a release after its last caller is gone.';
-    return breaking(id, `${old.route} is removed, and old callers may still use it.`, remedy);
+    return breakingChange(id, `${old.route} is removed, and old callers may still use it.`, remedy);
   });
 }
 
-function compareTerms(id: string, old: DeclaredOperation, current: DeclaredOperation): Change[] {
-  const changes: Change[] = [];
+function compareTerms(id: string, old: DeclaredOperation, current: DeclaredOperation): ReleaseChange[] {
+  const changes: ReleaseChange[] = [];
   const report = (problem: string, remedy = addBeside): number =>
-    changes.push(breaking(id, problem, remedy));
+    changes.push(breakingChange(id, problem, remedy));
 
   if (routeOf(old) !== routeOf(current)) report(`It moves from ${old.route} to ${current.route}.`);
   else if (old.request !== current.request)
@@ -71,14 +71,14 @@ function compareTerms(id: string, old: DeclaredOperation, current: DeclaredOpera
   }
 
   for (const [reason, { status }] of Object.entries(old.errors)) {
-    const failure = entryOf(current.errors, reason);
+    const failure = ownEntryOf(current.errors, reason);
     if (failure !== undefined && failure.status !== status)
       report(`The status of its failure ${reason} changes.`, 'Keep the status, and add a new failure.');
   }
   return changes;
 }
 
-function compareSchemas(id: string, old: DeclaredOperation, current: DeclaredOperation): Change[] {
+function compareSchemas(id: string, old: DeclaredOperation, current: DeclaredOperation): ReleaseChange[] {
   const requests = Object.entries(current.accepts).flatMap(([name, reader]) =>
     compareValues({ id, flow: 'request', name, writer: old.accepts[name], reader }),
   );
@@ -87,7 +87,7 @@ function compareSchemas(id: string, old: DeclaredOperation, current: DeclaredOpe
       compareValues({ id, flow: 'response', name, writer: current.returns[name], reader }),
   );
   const failures = Object.entries(old.errors).flatMap(([reason, { data: reader }]) => {
-    const failure = entryOf(current.errors, reason);
+    const failure = ownEntryOf(current.errors, reason);
     if (failure === undefined) return [];
     return compareValues({ id, flow: 'response', name: `errors.${reason}`, writer: failure.data, reader });
   });

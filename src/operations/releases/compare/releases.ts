@@ -1,5 +1,5 @@
-import type { DeclaredService, Release } from '../declarations/wire.ts';
-import { breaking, type Change, entryOf, warning } from './change.ts';
+import type { DeclaredRelease, DeclaredService } from '../declarations/wire.ts';
+import { breakingChange, ownEntryOf, type ReleaseChange, warningChange } from './change.ts';
 import { compareConsumers, compareEvents } from './events.ts';
 import { compareQueues } from './jobs.ts';
 import { compareMigrations } from './migrations.ts';
@@ -16,9 +16,9 @@ const comparisons = [
 ];
 
 /** What the release `after` breaks when it replaces `before`, runs beside it, or is rolled back to it. */
-export function compareReleases(before: Release, after: Release): Change[] {
+export function compareReleases(before: DeclaredRelease, after: DeclaredRelease): ReleaseChange[] {
   const changes = [
-    ...Object.entries(before).flatMap(([name, old]) => compareService(name, old, entryOf(after, name))),
+    ...Object.entries(before).flatMap(([name, old]) => compareService(name, old, ownEntryOf(after, name))),
     ...compareEvents(declaringServices(before), declaringServices(after)),
   ];
 
@@ -28,23 +28,29 @@ export function compareReleases(before: Release, after: Release): Change[] {
 
 function compareService(
   name: string,
-  old: Release[string],
-  current: Release[string] | undefined,
-): Change[] {
+  old: DeclaredRelease[string],
+  current: DeclaredRelease[string] | undefined,
+): ReleaseChange[] {
   const id = `service:${name}`;
   if (current === undefined) {
     const problem =
       'It is gone. Old callers may still use it, and a service of another name does not get its data.';
     return [
-      breaking(id, problem, 'Keep its name, or remove it in a release after its last caller is gone.'),
+      breakingChange(
+        id,
+        problem,
+        'Keep its name, or remove it in a release after its last caller is gone.',
+      ),
     ];
   }
 
   if (old === 'command') return [];
   if (current === 'command')
-    return [warning(id, 'It becomes a command, which declares nothing.', 'Compare its routes yourself.')];
+    return [
+      warningChange(id, 'It becomes a command, which declares nothing.', 'Compare its routes yourself.'),
+    ];
   return comparisons.flatMap((compare) => compare(name, old, current));
 }
 
-const declaringServices = (release: Release): DeclaredService[] =>
+const declaringServices = (release: DeclaredRelease): DeclaredService[] =>
   Object.values(release).filter((service) => service !== 'command');

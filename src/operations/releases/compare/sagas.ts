@@ -1,16 +1,20 @@
 import type { DeclaredSaga, DeclaredService, DeclaredStep } from '../declarations/wire.ts';
-import { addedTo, breaking, type Change, entryOf, warning } from './change.ts';
+import { addedEntries, breakingChange, ownEntryOf, type ReleaseChange, warningChange } from './change.ts';
 import { compareValues } from './values.ts';
 
-export function compareSagas(service: string, before: DeclaredService, after: DeclaredService): Change[] {
+export function compareSagas(
+  service: string,
+  before: DeclaredService,
+  after: DeclaredService,
+): ReleaseChange[] {
   return Object.entries(before.sagas).flatMap(([name, old]) => {
     const subject = `${service}.${name}`;
     const id = `saga:${subject}`;
-    const current = entryOf(after.sagas, name);
+    const current = ownEntryOf(after.sagas, name);
     if (current === undefined) {
       const remedy =
         'Keep it in "sagas" under this name, until `holdfast transactions ls` shows none unfinished.';
-      return breaking(id, 'It is gone, so those in flight would never finish.', remedy);
+      return breakingChange(id, 'It is gone, so those in flight would never finish.', remedy);
     }
 
     return [
@@ -20,18 +24,18 @@ export function compareSagas(service: string, before: DeclaredService, after: De
   });
 }
 
-function compareSteps(saga: string, before: DeclaredSaga, after: DeclaredSaga): Change[] {
-  const added = addedTo(before.steps, after.steps);
+function compareSteps(saga: string, before: DeclaredSaga, after: DeclaredSaga): ReleaseChange[] {
+  const added = addedEntries(before.steps, after.steps);
 
   return Object.entries(before.steps).flatMap(([name, old]) => {
     const id = `step:${saga}.${name}`;
-    const current = entryOf(after.steps, name);
+    const current = ownEntryOf(after.steps, name);
     if (current !== undefined) return compareStep(id, old, current);
 
     const successors = added.filter(([, { kind }]) => kind === old.kind).map(([each]) => each);
     const rename = `If it is now ${successors.join(' or ')}, give it formerName: '${name}'. Otherwise: `;
     const keep = 'Keep the step until no saga in flight has it; `when: () => false` skips it.';
-    return breaking(
+    return breakingChange(
       id,
       'It is gone, so a saga in flight would be stuck at it.',
       successors.length > 0 ? rename + keep : keep,
@@ -39,18 +43,18 @@ function compareSteps(saga: string, before: DeclaredSaga, after: DeclaredSaga): 
   });
 }
 
-function compareStep(id: string, old: DeclaredStep, current: DeclaredStep): Change[] {
+function compareStep(id: string, old: DeclaredStep, current: DeclaredStep): ReleaseChange[] {
   const replacement = describeReplacement(old, current);
   if (replacement !== undefined) {
     const remedy = 'Keep the step with `when: () => false`, and add one with another name.';
-    return [breaking(id, replacement, remedy)];
+    return [breakingChange(id, replacement, remedy)];
   }
 
   const name = old.kind === 'signal' ? 'payload' : 'result';
   const changes = compareValues({ id, flow: 'sagaValue', name, writer: old.value, reader: current.value });
   if (old.hasCompensation && !current.hasCompensation) {
     const problem = 'It loses its compensation, so what it did for a saga in flight would not be undone.';
-    changes.push(breaking(id, problem, 'Keep the compensation.'));
+    changes.push(breakingChange(id, problem, 'Keep the compensation.'));
   }
   return changes;
 }
@@ -74,11 +78,15 @@ function describeReplacement(old: DeclaredStep, current: DeclaredStep): string |
 }
 
 /** The service's part in the transactions of others. */
-export function compareActions(service: string, before: DeclaredService, after: DeclaredService): Change[] {
+export function compareActions(
+  service: string,
+  before: DeclaredService,
+  after: DeclaredService,
+): ReleaseChange[] {
   const { actions } = after;
   if (before.actions === undefined || actions === undefined) {
     const problem = 'Its actions cannot be compared, because `actions` needs a started service.';
-    return [warning(`service:${service}`, problem, 'Use the context only inside the handlers.')];
+    return [warningChange(`service:${service}`, problem, 'Use the context only inside the handlers.')];
   }
 
   return Object.entries(before.actions).flatMap(([name, writer]) => {
@@ -89,6 +97,6 @@ export function compareActions(service: string, before: DeclaredService, after: 
         : [];
 
     const problem = 'It is gone, and a transaction in flight may have to run or compensate it.';
-    return breaking(id, problem, 'Keep it until no coordinator has a transaction that uses it.');
+    return breakingChange(id, problem, 'Keep it until no coordinator has a transaction that uses it.');
   });
 }

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { choicesOf, type JsonSchema } from '../../../application/api/schemas/index.ts';
 
 /** One way in which a value of the writer's schema does not fit the reader's. */
-export interface Mismatch {
+export interface SchemaMismatch {
   /**
    * `absent`: the reader needs a field that may be missing. `type`: a value may have another type.
    * `value`: it may be none of the reader's alternatives. `bound`: it may exceed a limit. `refused`: the
@@ -19,7 +19,7 @@ export interface Mismatch {
 const lowerBounds = ['minimum', 'exclusiveMinimum', 'minLength', 'minItems', 'minProperties'];
 const upperBounds = ['maximum', 'exclusiveMaximum', 'maxLength', 'maxItems', 'maxProperties'];
 
-export function mismatchesOf(writer: JsonSchema, reader: JsonSchema, path: string): Mismatch[] {
+export function schemaMismatchesOf(writer: JsonSchema, reader: JsonSchema, path: string): SchemaMismatch[] {
   return new Comparison(writer, reader).compare(writer, reader, path);
 }
 
@@ -34,7 +34,7 @@ class Comparison {
     this.#readerRoot = readerRoot;
   }
 
-  compare(writerOrReference: JsonSchema, readerOrReference: JsonSchema, path: string): Mismatch[] {
+  compare(writerOrReference: JsonSchema, readerOrReference: JsonSchema, path: string): SchemaMismatch[] {
     const writer = targetOf(writerOrReference, this.#writerRoot);
     const reader = targetOf(readerOrReference, this.#readerRoot);
     if (this.#open.some((pair) => pair[0] === writer && pair[1] === reader)) return [];
@@ -48,7 +48,11 @@ class Comparison {
     return mismatches;
   }
 
-  #compareWithClosest(written: JsonSchema, accepted: readonly JsonSchema[], path: string): Mismatch[] {
+  #compareWithClosest(
+    written: JsonSchema,
+    accepted: readonly JsonSchema[],
+    path: string,
+  ): SchemaMismatch[] {
     const ofType = accepted.filter((each) => acceptsType(each, written));
     if (ofType.length === 0) return [{ kind: 'type', path, detail: nameOfType(written) }];
 
@@ -66,28 +70,29 @@ class Comparison {
       ];
     }
 
-    const weightOf = (found: Mismatch[]): number => found.filter(({ kind }) => kind !== 'ignored').length;
+    const weightOf = (found: SchemaMismatch[]): number =>
+      found.filter(({ kind }) => kind !== 'ignored').length;
     const outcomes = tagged.map((each) => this.#compareAlike(written, each, path));
     return outcomes.sort((a, b) => weightOf(a) - weightOf(b) || a.length - b.length)[0] ?? [];
   }
 
-  #compareAlike(written: JsonSchema, accepted: JsonSchema, path: string): Mismatch[] {
+  #compareAlike(written: JsonSchema, accepted: JsonSchema, path: string): SchemaMismatch[] {
     if (accepted.type === undefined) return [];
 
     const bounds = tighterBounds(written, accepted).map(
-      (detail): Mismatch => ({ kind: 'bound', path, detail }),
+      (detail): SchemaMismatch => ({ kind: 'bound', path, detail }),
     );
     if (accepted.type === 'object') return [...bounds, ...this.#compareFields(written, accepted, path)];
     if (accepted.type === 'array') return [...bounds, ...this.#compareItems(written, accepted, path)];
     return bounds;
   }
 
-  #compareFields(written: JsonSchema, accepted: JsonSchema, path: string): Mismatch[] {
+  #compareFields(written: JsonSchema, accepted: JsonSchema, path: string): SchemaMismatch[] {
     const writtenFields = new Map(Object.entries(written.properties ?? {}));
     const acceptedFields = new Map(Object.entries(accepted.properties ?? {}));
     const otherWritten = schemaOrNothing(written.additionalProperties);
     const otherAccepted = schemaOrNothing(accepted.additionalProperties);
-    const mismatches: Mismatch[] = [];
+    const mismatches: SchemaMismatch[] = [];
 
     for (const name of accepted.required ?? []) {
       const isSupplied = written.required?.includes(name) || 'default' in (acceptedFields.get(name) ?? {});
@@ -106,7 +111,7 @@ class Comparison {
     return mismatches;
   }
 
-  #compareItems(written: JsonSchema, accepted: JsonSchema, path: string): Mismatch[] {
+  #compareItems(written: JsonSchema, accepted: JsonSchema, path: string): SchemaMismatch[] {
     const tupleLength = Math.max(written.prefixItems?.length ?? 0, accepted.prefixItems?.length ?? 0);
 
     // The last index stands for all further items.

@@ -4,7 +4,7 @@
  */
 import { tokensOf } from '../../../storage/database/engines/index.ts';
 
-export interface Column {
+export interface SqlColumn {
   type: string;
   isNotNull: boolean;
   /** An insert may leave it out. */
@@ -13,14 +13,14 @@ export interface Column {
   formerName?: string;
 }
 
-export interface Table {
-  readonly columns: Map<string, Column>;
+export interface SqlTable {
+  readonly columns: Map<string, SqlColumn>;
   /** The constraints that can refuse a write, such as `unique ( email )`. */
   readonly constraints: Set<string>;
 }
 
 /** Tables and views by name. */
-export type Tables = Map<string, Table>;
+export type SqlTables = Map<string, SqlTable>;
 
 const columnOption =
   / (?=(?:not null|null|default|primary|unique|references|check|constraint|generated|collate|as|using)\b)/;
@@ -36,7 +36,7 @@ const statements = {
   uniqueIndex: new RegExp(String.raw`^create unique index .*?\bon (?:only )?${name} (?:using \w+ )?(.*)`),
 };
 
-export function applyStatements(tables: Tables, sql: string): void {
+export function applyStatements(tables: SqlTables, sql: string): void {
   const words = tokensOf(sql)
     .filter((token) => token !== '`')
     .map(normalize)
@@ -53,10 +53,10 @@ function normalize(token: string): string {
   return text.toLowerCase().replaceAll(/\s/g, '_');
 }
 
-function apply(tables: Tables, statement: string): void {
+function apply(tables: SqlTables, statement: string): void {
   const [, kind, created, definitions = ''] = statements.create.exec(statement) ?? [];
   if (created !== undefined && !tables.has(created)) {
-    const table: Table = { columns: new Map(), constraints: new Set() };
+    const table: SqlTable = { columns: new Map(), constraints: new Set() };
     for (const definition of kind === 'table' ? splitList(definitions) : []) define(table, definition);
     tables.set(created, table);
   }
@@ -96,7 +96,7 @@ function outsideParentheses(words: readonly string[]): string {
 }
 
 /** Adds a column or a constraint. */
-function define({ columns, constraints }: Table, definition: string): void {
+function define({ columns, constraints }: SqlTable, definition: string): void {
   const [, constraint] = tableConstraint.exec(definition) ?? [];
   if (constraint !== undefined) {
     constraints.add(constraint.replace(/^primary key/, 'unique'));
@@ -122,7 +122,7 @@ function define({ columns, constraints }: Table, definition: string): void {
   if (check !== undefined) constraints.add(check);
 }
 
-function alter(tables: Tables, tableName: string, action: string): void {
+function alter(tables: SqlTables, tableName: string, action: string): void {
   const table = tables.get(tableName);
   if (table === undefined) return;
   const { columns } = table;
@@ -148,7 +148,7 @@ function alter(tables: Tables, tableName: string, action: string): void {
   if (column !== undefined) alterColumn(column, change);
 }
 
-function alterColumn(column: Column, change: string): void {
+function alterColumn(column: SqlColumn, change: string): void {
   const [, type] = /^(?:set data )?type (.*)/.exec(change) ?? [];
   if (type !== undefined) column.type = type.split(columnOption)[0] ?? type;
   if (/^(set|drop) not null/.test(change)) column.isNotNull = change.startsWith('set');

@@ -3,15 +3,15 @@
  * so on.
  */
 import type { DeclaredSchema } from '../declarations/wire.ts';
-import { type Change, warning } from './change.ts';
-import { type Mismatch, mismatchesOf } from './schemas.ts';
+import { type ReleaseChange, warningChange } from './change.ts';
+import { type SchemaMismatch, schemaMismatchesOf } from './schemas.ts';
 
 interface Flow {
   /** Descriptions of the side that writes the values and the side that reads them, for messages. */
   readonly writer: string;
   readonly reader: string;
   /** A kind that is not listed does no harm. */
-  readonly severities: Partial<Record<Mismatch['kind'], Change['severity']>>;
+  readonly severities: Partial<Record<SchemaMismatch['kind'], ReleaseChange['severity']>>;
   readonly remedies: { readonly absent: string; readonly other: string };
 }
 
@@ -77,24 +77,24 @@ export interface ValueComparison {
   readonly reader: DeclaredSchema;
 }
 
-export function compareValues({ id, flow, name, writer, reader }: ValueComparison): Change[] {
+export function compareValues({ id, flow, name, writer, reader }: ValueComparison): ReleaseChange[] {
   if (reader === undefined) return [];
   if (writer === 'opaque' || reader === 'opaque') {
     const remedy = 'Use a schema that implements Standard JSON Schema, or compare it yourself.';
-    return [warning(id, `The schema of ${name} cannot be compared.`, remedy)];
+    return [warningChange(id, `The schema of ${name} cannot be compared.`, remedy)];
   }
 
   // Without a schema, a request has no fields and a saga's value is unknown.
   if (writer === undefined && flow === 'sagaValue') return [];
   const rules: Flow = flows[flow];
-  return mismatchesOf(writer ?? { type: 'object' }, reader, name).flatMap((mismatch) => {
+  return schemaMismatchesOf(writer ?? { type: 'object' }, reader, name).flatMap((mismatch) => {
     const severity = rules.severities[mismatch.kind];
     const remedy = mismatch.kind === 'absent' ? rules.remedies.absent : rules.remedies.other;
     return severity === undefined ? [] : { id, severity, problem: describe(mismatch, rules), remedy };
   });
 }
 
-function describe({ kind, path, detail }: Mismatch, { writer, reader }: Flow): string {
+function describe({ kind, path, detail }: SchemaMismatch, { writer, reader }: Flow): string {
   switch (kind) {
     case 'absent':
       return `${path} may be missing from ${writer}, and ${reader} needs it.`;

@@ -12,7 +12,7 @@ import {
   programVariables,
 } from '../../topology/index.ts';
 import { limits } from '../limits.ts';
-import type { DeclarationMessage, DeclaredService, Release } from './wire.ts';
+import type { DeclarationMessage, DeclaredRelease, DeclaredService } from './wire.ts';
 
 const host = '127.0.0.1';
 const preload = new URL('./main.ts', import.meta.url);
@@ -21,7 +21,10 @@ const preload = new URL('./main.ts', import.meta.url);
  * Runs each service's program as far as `runService`, and returns what it declares. No database is opened.
  * Throws `failed_precondition` if the config or a service cannot be loaded.
  */
-export async function readRelease(configFile: string, environment: NodeJS.ProcessEnv): Promise<Release> {
+export async function readRelease(
+  configFile: string,
+  environment: NodeJS.ProcessEnv,
+): Promise<DeclaredRelease> {
   const folder = dirname(configFile);
   const loaded = await loadTopology(configFile, { from: folder });
   if (!loaded.ok) throw new HoldfastError('failed_precondition', loaded.lines.join('\n'));

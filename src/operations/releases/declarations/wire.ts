@@ -79,7 +79,7 @@ export interface DeclaredService {
 }
 
 /** The services by name. A `command` declares nothing. */
-export type Release = ByName<DeclaredService | 'command'>;
+export type DeclaredRelease = ByName<DeclaredService | 'command'>;
 
 /** The only message that a service's process sends to its parent. */
 export interface DeclarationMessage {

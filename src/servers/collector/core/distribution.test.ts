@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type Distribution, DistributionSum, subtract } from './distribution.ts';
+import { type Distribution, DistributionSum, subtractDistribution } from './distribution.ts';
 
 const { NEGATIVE_INFINITY: none, POSITIVE_INFINITY: endless } = Number;
 
@@ -31,17 +31,19 @@ it('returns the lower bound for a quantile in the unbounded last bucket', () => 
 
 it('subtracts two histogram states, and detects a reset between them', () => {
   const later = of([none, 10, 5], [10, 20, 3], [20, endless, 1]);
-  expect(subtract(later, of([none, 10, 5], [20, endless, 1]))).toMatchObject({
+  expect(subtractDistribution(later, of([none, 10, 5], [20, endless, 1]))).toMatchObject({
     count: 3,
     buckets: [{ count: 0 }, { count: 3 }, { count: 0 }],
   });
-  expect(subtract(later, of([none, 10, 10]))).toBeUndefined();
+  expect(subtractDistribution(later, of([none, 10, 10]))).toBeUndefined();
   // A bucket's count has fallen, so the histogram was reset.
-  expect(subtract(later, of([none, 10, 6]))).toBeUndefined();
-  expect(subtract(later, of([40, 50, 1]))?.count).toBe(8);
+  expect(subtractDistribution(later, of([none, 10, 6]))).toBeUndefined();
+  expect(subtractDistribution(later, of([40, 50, 1]))?.count).toBe(8);
 });
 
 it('subtracts exponential histograms whose resolution has halved', () => {
   const fine = of([1, Math.SQRT2, 2], [Math.SQRT2, 2, 3], [4, 4 * Math.SQRT2, 1]);
-  expect(subtract(of([1, 2, 9], [4, 8, 1]), fine)).toMatchObject({ buckets: [{ count: 4 }, { count: 0 }] });
+  expect(subtractDistribution(of([1, 2, 9], [4, 8, 1]), fine)).toMatchObject({
+    buckets: [{ count: 4 }, { count: 0 }],
+  });
 });

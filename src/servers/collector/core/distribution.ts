@@ -1,5 +1,5 @@
 /** Measurements above `lower` and up to `upper`. */
-export interface Bucket {
+export interface HistogramBucket {
   readonly lower: number;
   readonly upper: number;
   readonly count: number;
@@ -9,7 +9,7 @@ export interface Bucket {
 export interface Distribution {
   readonly count: number;
   readonly sum: number;
-  readonly buckets: readonly Bucket[];
+  readonly buckets: readonly HistogramBucket[];
 }
 
 /**
@@ -17,13 +17,13 @@ export interface Distribution {
  * buckets of an exponential histogram may have widened, so a narrow bucket is subtracted from the one that
  * contains its midpoint.
  */
-export function subtract(later: Distribution, earlier: Distribution): Distribution | undefined {
+export function subtractDistribution(later: Distribution, earlier: Distribution): Distribution | undefined {
   if (later.count < earlier.count) return undefined;
   let at = 0;
-  const buckets = later.buckets.map(({ lower, upper, count }): Bucket => {
+  const buckets = later.buckets.map(({ lower, upper, count }): HistogramBucket => {
     let left = count;
     for (; at < earlier.buckets.length; at++) {
-      const before = earlier.buckets[at] as Bucket;
+      const before = earlier.buckets[at] as HistogramBucket;
       if (middleOf(before) > upper) break;
       left -= before.count;
     }
@@ -34,7 +34,7 @@ export function subtract(later: Distribution, earlier: Distribution): Distributi
   return { count: later.count - earlier.count, sum: later.sum - earlier.sum, buckets };
 }
 
-function middleOf({ lower, upper }: Bucket): number {
+function middleOf({ lower, upper }: HistogramBucket): number {
   if (upper === Number.POSITIVE_INFINITY) return upper;
   return lower === Number.NEGATIVE_INFINITY ? upper : (lower + upper) / 2;
 }

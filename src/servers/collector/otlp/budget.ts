@@ -1,4 +1,4 @@
-import { tooLarge } from '../errors.ts';
+import { tooLargeError } from '../errors.ts';
 import { limits } from '../limits.ts';
 
 /**
@@ -6,14 +6,14 @@ import { limits } from '../limits.ts';
  * the size of the body is no bound. Readers charge as they go, also for records that they then refuse. Both
  * methods throw `out_of_range` at the limit.
  */
-export class Budget {
+export class ExpansionBudget {
   chars = 0;
   #records = 0;
 
   addRecords(count: number): void {
     this.#records += count;
     if (this.#records > limits.recordsMax) {
-      throw tooLarge(`it may have ${limits.recordsMax} records, spans or points`);
+      throw tooLargeError(`it may have ${limits.recordsMax} records, spans or points`);
     }
   }
 
@@ -21,7 +21,7 @@ export class Budget {
     this.chars += count;
     if (this.chars > limits.expandedCharsMax) {
       const what = 'with scopes, metric names and histogram buckets written out for each record';
-      throw tooLarge(`${what} it may have ${limits.expandedCharsMax} characters`);
+      throw tooLargeError(`${what} it may have ${limits.expandedCharsMax} characters`);
     }
   }
 }

@@ -1,7 +1,7 @@
 import { type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf';
 import { WireType } from '@bufbuild/protobuf/wire';
-import type { Budget } from './budget.ts';
-import type { Reader } from './reader.ts';
+import type { ExpansionBudget } from './budget.ts';
+import type { ProtobufReader } from './reader.ts';
 
 /**
  * Counts the values in a body without decoding it. Decoded objects take up to sixty times the memory of their
@@ -9,13 +9,18 @@ import type { Reader } from './reader.ts';
  */
 
 /** The lists whose items are records, by their names in protobuf and in JSON. */
-export const recordLists = new Set(['spans', 'log_records', 'logRecords', 'data_points', 'dataPoints']);
+export const recordListNames = new Set(['spans', 'log_records', 'logRecords', 'data_points', 'dataPoints']);
 
 /**
  * Counts messages, and charges those that are records to `budget`. Other fields are not objects: eight count
  * as one, as do eight bytes of a list of fixed-width numbers and two bytes of a list of varints.
  */
-export function valuesInProtobuf(reader: Reader, schema: DescMessage, max: number, budget: Budget): number {
+export function countProtobufValues(
+  reader: ProtobufReader,
+  schema: DescMessage,
+  max: number,
+  budget: ExpansionBudget,
+): number {
   // The stack of enclosing messages. Recursion is avoided, because the nesting depth is unbounded.
   const messages = [{ schema, end: reader.len }];
   let count = 0;
@@ -31,7 +36,7 @@ export function valuesInProtobuf(reader: Reader, schema: DescMessage, max: numbe
     if (field?.message !== undefined) {
       // A span event or link counts extra, because it is copied into a second object and then into JSON.
       count += field.name === 'events' || field.name === 'links' ? 3 : 1;
-      if (recordLists.has(field.name)) budget.addRecords(1);
+      if (recordListNames.has(field.name)) budget.addRecords(1);
       messages.push({ schema: field.message, end: reader.enter() });
     } else {
       const start = reader.pos;
@@ -78,7 +83,7 @@ const [quote, backslash, colon, comma, bracket, brace] = Buffer.from('"\\:,[{');
  * Counts objects and lists. A name counts as a half and each further item as a quarter, but a bare number or
  * string in a list, such as a bucket count, counts as one.
  */
-export function valuesInJson(body: Uint8Array, max: number): number {
+export function countJsonValues(body: Uint8Array, max: number): number {
   let count = 0;
   let isText = false;
   let isBare = false;

@@ -8,9 +8,15 @@ import { countLogs } from '../query/log-counts.ts';
 import { findLogs } from '../query/logs.ts';
 import { findSeries } from '../query/series.ts';
 import { findTrace, findTraces } from '../query/traces.ts';
-import { attributes, logs, metrics, nanoseconds, traces } from '../testing/messages.ts';
+import {
+  logsRequest,
+  metricsRequest,
+  nanoseconds,
+  otlpAttributes,
+  tracesRequest,
+} from '../testing/messages.ts';
 import { logQuery, StoreUnderTest } from '../testing/store.ts';
-import { decode, type Signal } from './decode.ts';
+import { decodeOtlpRequest, type OtlpSignal } from './decode.ts';
 
 const nowMs = Date.UTC(2026, 1, 3, 12);
 const store = new StoreUnderTest();
@@ -18,31 +24,33 @@ afterAll(() => store.remove());
 
 const time = { timeUnixNano: nanoseconds(nowMs), startTimeUnixNano: nanoseconds(nowMs - 1_000) };
 const fields = { 'http.route': '/orders', code: 503, isLast: true };
-const point = { ...time, attributes: attributes(fields) };
+const point = { ...time, attributes: otlpAttributes(fields) };
 const histogram = { ...point, count: 3n, sum: 7, bucketCounts: [1n, 2n], explicitBounds: [2] };
 const exponential = { ...point, count: 3n, sum: 7, scale: 2, positive: { offset: 1, bucketCounts: [3n] } };
 
 /** Valid requests that use every kind of field. */
-const requests: readonly (readonly [Signal, Uint8Array])[] = [
-  ['logs', logs([{ timeMs: nowMs, body: 'a line', fields, traceId: 'ab'.repeat(16) }])],
+const requests: readonly (readonly [OtlpSignal, Uint8Array])[] = [
+  ['logs', logsRequest([{ timeMs: nowMs, body: 'a line', fields, traceId: 'ab'.repeat(16) }])],
   [
     'traces',
-    traces([
+    tracesRequest([
       {
         traceId: Buffer.alloc(16, 1),
         spanId: Buffer.alloc(8, 1),
         name: 'a span',
         startTimeUnixNano: nanoseconds(nowMs),
         endTimeUnixNano: nanoseconds(nowMs + 1),
-        attributes: attributes(fields),
-        events: [{ timeUnixNano: nanoseconds(nowMs), name: 'an event', attributes: attributes(fields) }],
+        attributes: otlpAttributes(fields),
+        events: [
+          { timeUnixNano: nanoseconds(nowMs), name: 'an event', attributes: otlpAttributes(fields) },
+        ],
         links: [{ traceId: Buffer.alloc(16, 2), spanId: Buffer.alloc(8, 2) }],
       },
     ]),
   ],
   [
     'metrics',
-    metrics([
+    metricsRequest([
       {
         name: 'a',
         data: {
@@ -68,7 +76,7 @@ it.each(requests)('either stores or cleanly rejects a corrupted %s request', (si
       const body = whole.slice(0, end);
       for (const [at, byte] of some) body[at] = byte;
       try {
-        store.write([decode({ signal, isJson: false }, body, nowMs)], nowMs);
+        store.write([decodeOtlpRequest({ signal, isJson: false }, body, nowMs)], nowMs);
       } catch (error) {
         expect(error).toBeInstanceOf(HoldfastError);
         expect(error).toMatchObject({ code: 'invalid_argument' });
@@ -111,26 +119,28 @@ const many = (count: number, each: Uint8Array | string): Buffer =>
 /** Wraps one record, span or metric in a request with one resource. */
 const one = (...inner: readonly Uint8Array[]) => part(1, part(2, part(2, ...inner)));
 
-it.each<[Signal, Uint8Array]>([
+it.each<[OtlpSignal, Uint8Array]>([
   ['logs', part(1, part(2, many(limits.recordsMax + 1, part(2))))],
   ['traces', part(1, part(2, many(limits.recordsMax + 1, part(2))))],
   ['metrics', one(part(5, many(limits.recordsMax + 1, part(1))))],
 ])('rejects a %s request with too many records', (signal, body) => {
-  expect(() => decode({ signal, isJson: false }, body, nowMs)).toThrow('it may have 50000 records');
+  expect(() => decodeOtlpRequest({ signal, isJson: false }, body, nowMs)).toThrow(
+    'it may have 50000 records',
+  );
 });
 
 const attribute = { logs: 6, traces: 9, metrics: 7 };
 const names = { logs: 'Logs', traces: 'Spans', metrics: 'Metrics' };
 const lists = { logs: 'logRecords', traces: 'spans', metrics: 'metrics' };
 
-it.each<Signal>(['logs', 'traces', 'metrics'])(
+it.each<OtlpSignal>(['logs', 'traces', 'metrics'])(
   'rejects a %s request with too many values before decoding it',
   (signal) => {
     const refusal = 'it may have 500000 attributes, values and the like';
     const attributes = many(limits.valuesMax, part(attribute[signal]));
     // A metric's attributes belong to its points: here, to one point of a gauge.
     const body = one(signal === 'metrics' ? part(5, part(1, attributes)) : attributes);
-    expect(() => decode({ signal, isJson: false }, body, nowMs)).toThrow(refusal);
+    expect(() => decodeOtlpRequest({ signal, isJson: false }, body, nowMs)).toThrow(refusal);
     const name = names[signal];
     const list = `{"resource${name}":[{"scope${name}":[{"${lists[signal]}":[{"attributes":[`;
     const json = Buffer.concat([
@@ -138,16 +148,16 @@ it.each<Signal>(['logs', 'traces', 'metrics'])(
       many(limits.valuesMax, '{},'),
       Buffer.from('{}]}]}]}]}'),
     ]);
-    expect(() => decode({ signal, isJson: true }, json, nowMs)).toThrow(refusal);
+    expect(() => decodeOtlpRequest({ signal, isJson: true }, json, nowMs)).toThrow(refusal);
   },
 );
 
-it.each<[string, Signal, Uint8Array]>([
+it.each<[string, OtlpSignal, Uint8Array]>([
   ['numbers in a list', 'metrics', part(10, part(1, part(8, part(2, many(limits.valuesMax * 8, '1')))))],
   // This field is dropped_attributes_count, whose last occurrence wins.
   ['repeats of a scalar field', 'traces', many(limits.valuesMax * 8, Buffer.of(10 * 8, 0))],
 ])('counts %s against the value limit', (_, signal, inside) => {
-  expect(() => decode({ signal, isJson: false }, one(inside), nowMs)).toThrow('it may have');
+  expect(() => decodeOtlpRequest({ signal, isJson: false }, one(inside), nowMs)).toThrow('it may have');
 });
 
 it('does not count JSON punctuation inside a string against the value limit', () => {
@@ -156,7 +166,7 @@ it('does not count JSON punctuation inside a string against the value limit', ()
   const records = [{ body: value }, { body: { stringValue: 'the last' } }];
   const request = { resourceLogs: [{ scopeLogs: [{ logRecords: records }] }] };
   const json = Buffer.from(JSON.stringify(request));
-  const { logs: taken, refused } = decode({ signal: 'logs', isJson: true }, json, nowMs);
+  const { logs: taken, refused } = decodeOtlpRequest({ signal: 'logs', isJson: true }, json, nowMs);
   expect([taken.map((record) => record.body), refused.total]).toEqual([['the last'], 1]);
 });
 
@@ -165,7 +175,7 @@ it('rejects a message field that is tagged with the wrong wire type', () => {
   const inside = part(4, many(limits.valuesMax, part(2)));
   const length = new BinaryWriter().uint32(inside.length).finish();
   const body = one(Buffer.of(13 * 8 + WireType.Varint), length, inside);
-  expect(() => decode({ signal: 'traces', isJson: false }, body, nowMs)).toThrow(
+  expect(() => decodeOtlpRequest({ signal: 'traces', isJson: false }, body, nowMs)).toThrow(
     'links has the wrong wire type',
   );
 });
@@ -174,7 +184,7 @@ it('rejects a histogram with too many buckets, and stores the other points', () 
   const bucketCounts = new Array<bigint>(limits.bucketsMax + 1).fill(1n);
   const large = { ...exponential, positive: { offset: 1, bucketCounts } };
   const data = { aggregationTemporality: 2, dataPoints: [large, exponential] };
-  const body = metrics([{ name: 'm', data: { case: 'exponentialHistogram', value: data } }]);
-  const { points, refused } = decode({ signal: 'metrics', isJson: false }, body, nowMs);
+  const body = metricsRequest([{ name: 'm', data: { case: 'exponentialHistogram', value: data } }]);
+  const { points, refused } = decodeOtlpRequest({ signal: 'metrics', isJson: false }, body, nowMs);
   expect([points.length, refused.message]).toEqual([1, 'Not stored: 1 over 262144 characters.']);
 });

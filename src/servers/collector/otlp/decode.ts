@@ -9,28 +9,28 @@ import {
   toBinary,
 } from '@bufbuild/protobuf';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { tooLarge } from '../errors.ts';
+import { tooLargeError } from '../errors.ts';
 import {
   ExportLogsServiceRequestSchema,
   ExportMetricsServiceRequestSchema,
   ExportTraceServiceRequestSchema,
 } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
-import type { Batch } from '../records.ts';
-import { Refusals } from '../refusals.ts';
-import { Budget } from './budget.ts';
-import { recordLists, valuesInJson, valuesInProtobuf } from './count.ts';
+import type { TelemetryBatch } from '../records.ts';
+import { RejectionCounts } from '../refusals.ts';
+import { ExpansionBudget } from './budget.ts';
+import { countJsonValues, countProtobufValues, recordListNames } from './count.ts';
 import { readLogs } from './logs.ts';
 import { readPoints } from './metrics.ts';
-import { Reader } from './reader.ts';
+import { ProtobufReader } from './reader.ts';
 import { readSpans } from './traces.ts';
 
-export const signals = ['logs', 'traces', 'metrics'] as const;
-export type Signal = (typeof signals)[number];
+export const otlpSignals = ['logs', 'traces', 'metrics'] as const;
+export type OtlpSignal = (typeof otlpSignals)[number];
 
 /** An undecoded request. */
 export interface RawRequest {
-  readonly signal: Signal;
+  readonly signal: OtlpSignal;
   readonly isJson: boolean;
   readonly isGzipped: boolean;
   readonly body: Uint8Array;
@@ -40,13 +40,13 @@ export interface RawRequest {
  * Decompresses a body. Throws `out_of_range` if the result is too large, and `invalid_argument` if it is not
  * gzip.
  */
-export function unpack({ isGzipped, body }: RawRequest): Uint8Array {
+export function decompressBody({ isGzipped, body }: RawRequest): Uint8Array {
   if (!isGzipped) return body;
   try {
     return gunzipSync(body, { maxOutputLength: limits.bodyBytesMax });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_BUFFER_TOO_LARGE') throw bad('gzip', error);
-    throw tooLarge(`unpacked it may have ${limits.bodyBytesMax} bytes`);
+    throw tooLargeError(`unpacked it may have ${limits.bodyBytesMax} bytes`);
   }
 }
 
@@ -56,10 +56,15 @@ type Encoding = Pick<RawRequest, 'signal' | 'isJson'>;
  * Decodes a decompressed body, all or nothing. Throws `invalid_argument` if it is malformed, and
  * `out_of_range` if it holds too much. Afterwards `budget` has its expanded size.
  */
-export function decode(encoding: Encoding, body: Uint8Array, nowMs: number, budget = new Budget()): Batch {
+export function decodeOtlpRequest(
+  encoding: Encoding,
+  body: Uint8Array,
+  nowMs: number,
+  budget = new ExpansionBudget(),
+): TelemetryBatch {
   checkValues(encoding, body);
   const { signal, isJson } = encoding;
-  const refused = new Refusals();
+  const refused = new RejectionCounts();
   const nothing = { logs: [], spans: [], points: [], refused };
   const message = <Schema extends DescMessage>(schema: Schema): MessageShape<Schema> =>
     isJson
@@ -93,18 +98,18 @@ function checkValues({ signal, isJson }: Encoding, body: Uint8Array): void {
   if (body.length <= (signal === 'logs' ? valuesMax : 2 * limits.recordsMax)) return;
   const schema = schemas[signal];
   const count = isJson
-    ? valuesInJson(body, valuesMax)
+    ? countJsonValues(body, valuesMax)
     : orBad(`protobuf of ${schema.name}`, () =>
-        valuesInProtobuf(new Reader(asBuffer(body)), schema, valuesMax, new Budget()),
+        countProtobufValues(new ProtobufReader(asBuffer(body)), schema, valuesMax, new ExpansionBudget()),
       );
-  if (count > valuesMax) throw tooLarge(`it may have ${valuesMax} attributes, values and the like`);
+  if (count > valuesMax) throw tooLargeError(`it may have ${valuesMax} attributes, values and the like`);
 }
 
 function readJson<Schema extends DescMessage>(schema: Schema, body: Uint8Array): MessageShape<Schema> {
   return orBad(`JSON of ${schema.name}`, () => {
     if (!isUtf8(body)) throw new Error('it is not valid UTF-8');
     const value: JsonValue = JSON.parse(asBuffer(body).toString());
-    prepare(value, new Budget());
+    prepare(value, new ExpansionBudget());
     return fromJson(schema, value, { ignoreUnknownFields: true });
   });
 }
@@ -113,7 +118,7 @@ function readJson<Schema extends DescMessage>(schema: Schema, body: Uint8Array):
 const hexLengths = Object.entries({ traceId: 32, spanId: 16, parentSpanId: 16 });
 
 /** Converts ids in place, and counts the records before they become messages. */
-function prepare(value: JsonValue, budget: Budget): void {
+function prepare(value: JsonValue, budget: ExpansionBudget): void {
   if (typeof value !== 'object' || value === null) return;
   if (!Array.isArray(value)) {
     for (const [name, length] of hexLengths) {
@@ -121,7 +126,7 @@ function prepare(value: JsonValue, budget: Budget): void {
     }
     for (const name in value) {
       const list = value[name];
-      if (Array.isArray(list) && recordLists.has(name)) budget.addRecords(list.length);
+      if (Array.isArray(list) && recordListNames.has(name)) budget.addRecords(list.length);
     }
   }
   for (const each of Object.values(value)) prepare(each, budget);

@@ -5,8 +5,8 @@ import { buffer } from 'node:stream/consumers';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { Exporter, Meter, readTelemetryEnvironment } from '../../../foundation/telemetry/index.ts';
-import { decode, signals, unpack } from './decode.ts';
-import { encodeSuccessResponse, failureOf } from './responses.ts';
+import { decodeOtlpRequest, decompressBody, otlpSignals } from './decode.ts';
+import { encodeFailureResponse, encodeSuccessResponse } from './responses.ts';
 
 /** Tests the services' exporter against the collector's decoder, which uses the generated OTLP schemas. */
 
@@ -69,12 +69,16 @@ it('sends the same records as gzipped protobuf as it does as JSON', async () => 
     OTEL_EXPORTER_OTLP_COMPRESSION: 'gzip',
   });
   await Promise.all([json.exporter.close(10_000), binary.exporter.close(10_000)]);
-  for (const signal of signals) {
+  for (const signal of otlpSignals) {
     const [expected, actual] = [json, binary].map(({ received }) => {
       const { headers, body } = received.get(`/v1/${signal}`) ?? expect.unreachable();
       const isJson = headers['content-type'] === 'application/json';
       const parcel = { signal, body, isJson, isGzipped: headers['content-encoding'] === 'gzip' };
-      const { logs, spans, points } = decode(parcel, new Uint8Array(unpack(parcel)), nowMs);
+      const { logs, spans, points } = decodeOtlpRequest(
+        parcel,
+        new Uint8Array(decompressBody(parcel)),
+        nowMs,
+      );
       return { type: headers['content-type'], records: [...logs, ...spans, ...points] };
     });
     expect(actual).toEqual({ type: 'application/x-protobuf', records: expected?.records });
@@ -87,7 +91,7 @@ const partly = { stored: 0, refused: [['ancient', 2] as const], message: 'too ol
 
 it.each([
   [401, 'text/plain', 'bad key s3cr3t-key', 'responded 401: bad key ***'],
-  [400, 'application/x-protobuf', failureOf('no tenant', false), 'responded 400: no tenant'],
+  [400, 'application/x-protobuf', encodeFailureResponse('no tenant', false), 'responded 400: no tenant'],
   [200, 'application/json', encodeSuccessResponse('metrics', true, partly), 'rejected 2 records: too old'],
   [
     200,

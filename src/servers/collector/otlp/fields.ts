@@ -2,20 +2,20 @@ import { fromBinary } from '@bufbuild/protobuf';
 import { hash32 } from '../../../foundation/std/index.ts';
 import { AnyValueSchema } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
-import type { Reader } from './reader.ts';
-import { boundedJson, type JsonAttribute, textOf, toJsonAttribute } from './values.ts';
+import type { ProtobufReader } from './reader.ts';
+import { attributeTextOf, boundedJson, type JsonAttribute, toJsonAttribute } from './values.ts';
 
 /** The stored form of a log attribute. */
-export interface Field {
+export interface StoredAttribute {
   /** The attribute as a JSON object member: `"name":value`. */
   readonly json: string;
   /** The attribute's search terms. */
   readonly words: string;
 }
 
-export function fieldOf(name: string, value: JsonAttribute): Field {
+export function toStoredAttribute(name: string, value: JsonAttribute): StoredAttribute {
   // A longer text makes its record too large, so nothing will search for it.
-  const text = textOf(value).slice(0, limits.recordCharsMax);
+  const text = attributeTextOf(value).slice(0, limits.recordCharsMax);
   return {
     json: `${boundedJson(name)}:${boundedJson(value)}`,
     words: `${attributeSearchTerm(name, text)} ${text}`,
@@ -23,10 +23,10 @@ export function fieldOf(name: string, value: JsonAttribute): Field {
 }
 
 /** Most attributes recur across records, so they are cached by their bytes. */
-const known = new Map<string, Field>();
+const known = new Map<string, StoredAttribute>();
 
 /** Reads an OTLP KeyValue. */
-export function readField(reader: Reader): Field {
+export function readAttribute(reader: ProtobufReader): StoredAttribute {
   const end = reader.enter();
   if (end - reader.pos > limits.knownFieldBytesMax) return readNewField(reader, end);
   const start = reader.pos;
@@ -40,21 +40,21 @@ export function readField(reader: Reader): Field {
   return field;
 }
 
-function readNewField(reader: Reader, end: number): Field {
+function readNewField(reader: ProtobufReader, end: number): StoredAttribute {
   let name = '';
   let value: JsonAttribute = null;
   while (reader.pos < end) {
     const [field, wireType] = reader.tag();
     if (field === 1) name = reader.text();
-    else if (field === 2) value = readValue(reader);
+    else if (field === 2) value = readAttributeValue(reader);
     else reader.skip(wireType, field);
   }
   reader.leave(end);
-  return fieldOf(name, value);
+  return toStoredAttribute(name, value);
 }
 
 /** Reads an OTLP AnyValue. */
-export function readValue(reader: Reader): JsonAttribute {
+export function readAttributeValue(reader: ProtobufReader): JsonAttribute {
   const end = reader.enter();
   const start = reader.pos;
   if (start === end) return null;

@@ -5,18 +5,18 @@ import {
   type LogRecordSchema,
   ResourceLogsSchema,
 } from '../gen/otlp_pb.js';
-import { Refusals } from '../refusals.ts';
-import { attributes, logs, nanoseconds, shop } from '../testing/messages.ts';
+import { RejectionCounts } from '../refusals.ts';
+import { logsRequest, nanoseconds, otlpAttributes, shopResource } from '../testing/messages.ts';
 import { readLogs } from './logs.ts';
 
 const nowMs = Date.UTC(2026, 1, 3, 12);
 
 function read(record: MessageInitShape<typeof LogRecordSchema>, scope = '') {
   const scopeLogs = [{ scope: { name: scope }, logRecords: [record] }];
-  const resourceLogs = [{ resource: { attributes: attributes(shop) }, scopeLogs }];
+  const resourceLogs = [{ resource: { attributes: otlpAttributes(shopResource) }, scopeLogs }];
   const request = create(ExportLogsServiceRequestSchema, { resourceLogs });
   const body = Buffer.from(toBinary(ExportLogsServiceRequestSchema, request));
-  const [first] = readLogs(body, new Refusals(), nowMs);
+  const [first] = readLogs(body, new RejectionCounts(), nowMs);
   return { ...first, fields: JSON.parse(first?.fields ?? '{}') };
 }
 
@@ -28,7 +28,7 @@ it('decodes every kind of attribute value, both fresh and from the cache', () =>
     values: [text('a'), value({ case: 'doubleValue', value: 0.5 }), { value: { case: undefined } }],
   };
   const record = {
-    body: value({ case: 'kvlistValue', value: { values: attributes({ price: 3 }) } }),
+    body: value({ case: 'kvlistValue', value: { values: otlpAttributes({ price: 3 }) } }),
     attributes: [
       { key: 'größe "x"', value: text('1\n€') },
       { key: 'count', value: value({ case: 'intValue', value: -7n }) },
@@ -78,15 +78,19 @@ it('reads a resource that follows its records, and replaces invalid UTF-8', () =
     Buffer.from(toBinary(ResourceLogsSchema, create(ResourceLogsSchema, message)));
   const line = part({ scopeLogs: [{ logRecords: [{ body: text('a?b') }] }] });
   line[line.indexOf('?')] = 0xff;
-  const both = Buffer.concat([line, part({ resource: { attributes: attributes(shop) } })]);
-  const records = readLogs(Buffer.concat([Buffer.from([10, both.length]), both]), new Refusals(), nowMs);
+  const both = Buffer.concat([line, part({ resource: { attributes: otlpAttributes(shopResource) } })]);
+  const records = readLogs(
+    Buffer.concat([Buffer.from([10, both.length]), both]),
+    new RejectionCounts(),
+    nowMs,
+  );
   expect(records).toMatchObject([{ source: { service: 'shop' }, body: 'a\ufffdb' }]);
 });
 
 it('rejects a field whose length extends beyond its enclosing message', () => {
   const lines = [{ timeMs: nowMs, body: 'mine', fields: { a: 'b' } }];
-  const body = Buffer.from(logs([...lines, { timeMs: nowMs, body: 'the secret of somebody else' }]));
+  const body = Buffer.from(logsRequest([...lines, { timeMs: nowMs, body: 'the secret of somebody else' }]));
   const name = body.indexOf(Buffer.from([10, 1, 97]));
   body[name + 1] = 30;
-  expect(() => readLogs(body, new Refusals(), nowMs)).toThrow('a part is longer than its whole');
+  expect(() => readLogs(body, new RejectionCounts(), nowMs)).toThrow('a part is longer than its whole');
 });

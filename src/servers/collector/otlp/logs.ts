@@ -1,12 +1,12 @@
 import { create, type DescMessage, fromBinary, type MessageShape } from '@bufbuild/protobuf';
 import { InstrumentationScopeSchema, ResourceSchema } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
-import { type Level, type LogRecord, levels, type TelemetrySource } from '../records.ts';
-import { type Reason, type Refusals, timestampRefusal } from '../refusals.ts';
-import { Budget } from './budget.ts';
-import { type Field, fieldOf, readField, readValue } from './fields.ts';
-import { Reader } from './reader.ts';
-import { sourceOf, textOf, validId } from './values.ts';
+import { type LogLevelName, type LogRecord, logLevels, type TelemetrySource } from '../records.ts';
+import { type RejectionCounts, type RejectionReason, timestampRefusal } from '../refusals.ts';
+import { ExpansionBudget } from './budget.ts';
+import { readAttribute, readAttributeValue, type StoredAttribute, toStoredAttribute } from './fields.ts';
+import { ProtobufReader } from './reader.ts';
+import { attributeTextOf, telemetrySourceOf, validId } from './values.ts';
 
 /**
  * Log records are by far the largest volume, so they are converted to rows straight from protobuf. Going
@@ -17,25 +17,25 @@ import { sourceOf, textOf, validId } from './values.ts';
 /** What the records of one scope have in common. */
 interface Common {
   readonly source: TelemetrySource;
-  readonly scope: Field | undefined;
+  readonly scope: StoredAttribute | undefined;
   readonly nowMs: number;
-  readonly budget: Budget;
+  readonly budget: ExpansionBudget;
 }
 
 /** The log records of an ExportLogsServiceRequest that can be stored; the others are counted in `refused`. */
 export function readLogs(
   body: Buffer,
-  refused: Refusals,
+  refused: RejectionCounts,
   nowMs: number,
-  budget = new Budget(),
+  budget = new ExpansionBudget(),
 ): LogRecord[] {
   const records: LogRecord[] = [];
-  const reader = new Reader(body);
+  const reader = new ProtobufReader(body);
   for (const resourceEnd of reader.messages(1, reader.len)) {
-    const source = sourceOf(headOf(reader, resourceEnd, ResourceSchema), budget);
+    const source = telemetrySourceOf(headOf(reader, resourceEnd, ResourceSchema), budget);
     for (const scopeEnd of reader.messages(2, resourceEnd)) {
       const { name } = headOf(reader, scopeEnd, InstrumentationScopeSchema);
-      const scope = name === '' ? undefined : fieldOf('otel.scope.name', name);
+      const scope = name === '' ? undefined : toStoredAttribute('otel.scope.name', name);
       budget.addChars(scope?.json.length ?? 0);
       for (const end of reader.messages(2, scopeEnd)) {
         budget.addRecords(1);
@@ -50,7 +50,7 @@ export function readLogs(
 
 /** Reads the first field, the resource or scope of the records. It need not precede them on the wire. */
 function headOf<Schema extends DescMessage>(
-  reader: Reader,
+  reader: ProtobufReader,
   end: number,
   schema: Schema,
 ): MessageShape<Schema> {
@@ -64,10 +64,10 @@ function headOf<Schema extends DescMessage>(
 }
 
 function readLog(
-  reader: Reader,
+  reader: ProtobufReader,
   end: number,
   { source, scope, nowMs, budget }: Common,
-): LogRecord | Reason {
+): LogRecord | RejectionReason {
   let happenedMs = 0;
   let seenMs = 0;
   let severity = 0;
@@ -75,7 +75,7 @@ function readLog(
   let body = '';
   let traceId: Buffer | null = null;
   let spanId: Buffer | null = null;
-  const fields: Field[] = [];
+  const fields: StoredAttribute[] = [];
 
   // A character takes at most four bytes.
   if (end - reader.pos > 4 * limits.recordCharsMax) return 'too-large';
@@ -85,11 +85,11 @@ function readLog(
     else if (field === 11) seenMs = reader.timeMs();
     else if (field === 2) severity = reader.int32();
     else if (field === 3) severityText = reader.text();
-    else if (field === 5) body = textOf(readValue(reader));
-    else if (field === 6) fields.push(readField(reader));
+    else if (field === 5) body = attributeTextOf(readAttributeValue(reader));
+    else if (field === 6) fields.push(readAttribute(reader));
     else if (field === 9) traceId = validId(reader.part(reader.enter()), 16) ?? null;
     else if (field === 10) spanId = validId(reader.part(reader.enter()), 8) ?? null;
-    else if (field === 12) fields.push(fieldOf('event.name', reader.text()));
+    else if (field === 12) fields.push(toStoredAttribute('event.name', reader.text()));
     else reader.skip(wireType, field);
   }
 
@@ -111,7 +111,7 @@ function readLog(
 }
 
 /** Returns a record's search terms besides its body: its trace, its values, and each attribute as a whole. */
-function wordsOf(fields: readonly Field[], traceId: Buffer | null): string {
+function wordsOf(fields: readonly StoredAttribute[], traceId: Buffer | null): string {
   let words = traceId === null ? '' : traceId.toString('hex');
   for (const field of fields) {
     if (words.length >= limits.searchableCharsMax) break;
@@ -123,5 +123,5 @@ function wordsOf(fields: readonly Field[], traceId: Buffer | null): string {
 /** Severity numbers are 1 to 24, four per level. Without a number, the severity text decides. */
 function levelOf(number: number, name: string): number {
   if (number >= 1 && number <= 24) return Math.ceil(number / 4);
-  return Math.max(0, levels.indexOf(name.toLowerCase() as Level));
+  return Math.max(0, logLevels.indexOf(name.toLowerCase() as LogLevelName));
 }

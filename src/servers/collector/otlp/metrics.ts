@@ -7,11 +7,17 @@ import {
   type NumberDataPoint,
 } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
-import type { PointRecord, Series, SeriesKind, TelemetrySource } from '../records.ts';
-import { type Reason, type Refusals, timestampRefusal } from '../refusals.ts';
+import type { MetricSeries, PointRecord, SeriesKind, TelemetrySource } from '../records.ts';
+import { type RejectionCounts, type RejectionReason, timestampRefusal } from '../refusals.ts';
 import { explicitBuckets, exponentialBuckets } from './buckets.ts';
-import type { Budget } from './budget.ts';
-import { boundedJson, fieldsOf, nanosecondsToMs, orderedJson, sourceOf } from './values.ts';
+import type { ExpansionBudget } from './budget.ts';
+import {
+  boundedJson,
+  nanosecondsToMs,
+  orderedJson,
+  telemetrySourceOf,
+  toJsonAttributes,
+} from './values.ts';
 
 /** The flag of a data point that marks a gap. Such a point is not stored. */
 const noValueFlag = 1;
@@ -19,14 +25,14 @@ const noValueFlag = 1;
 /** The points of a request that can be stored; the others are counted in `refused`. */
 export function readPoints(
   request: ExportMetricsServiceRequest,
-  refused: Refusals,
+  refused: RejectionCounts,
   nowMs: number,
-  budget: Budget,
+  budget: ExpansionBudget,
 ): PointRecord[] {
   const records: PointRecord[] = [];
   chargePoints(request, budget);
   for (const { resource, scopeMetrics } of request.resourceMetrics) {
-    const source = sourceOf(resource, budget);
+    const source = telemetrySourceOf(resource, budget);
     for (const metric of scopeMetrics.flatMap(({ metrics }) => metrics)) {
       const common = seriesOf(metric, source);
       for (const point of metric.data.value?.dataPoints ?? []) {
@@ -38,7 +44,7 @@ export function readPoints(
           refused.add(wrong ?? 'no-value');
           continue;
         }
-        const series = { ...common, fields: orderedJson(fieldsOf(point.attributes)) };
+        const series = { ...common, fields: orderedJson(toJsonAttributes(point.attributes)) };
         budget.addChars(series.fields.length);
         records.push({ series, timeMs, startMs: nanosecondsToMs(point.startTimeUnixNano), ...measured });
       }
@@ -48,7 +54,7 @@ export function readPoints(
 }
 
 /** Charges for the whole request before the first bucket is formatted, which is the costly part. */
-function chargePoints({ resourceMetrics }: ExportMetricsServiceRequest, budget: Budget): void {
+function chargePoints({ resourceMetrics }: ExportMetricsServiceRequest, budget: ExpansionBudget): void {
   for (const { metrics } of resourceMetrics.flatMap(({ scopeMetrics }) => scopeMetrics)) {
     for (const { name, unit, data } of metrics) {
       const points = data.value?.dataPoints ?? [];
@@ -71,7 +77,9 @@ function chargePoints({ resourceMetrics }: ExportMetricsServiceRequest, budget: 
 type Measured = Pick<PointRecord, 'value' | 'count' | 'buckets'>;
 
 /** Returns a point's value, or the reason why it cannot be stored. */
-function measuredOf(point: NonNullable<Metric['data']['value']>['dataPoints'][number]): Measured | Reason {
+function measuredOf(
+  point: NonNullable<Metric['data']['value']>['dataPoints'][number],
+): Measured | RejectionReason {
   if ('value' in point) return numberOf(point);
   if ('explicitBounds' in point) return histogramOf(point);
   if ('zeroCount' in point) return exponentialOf(point);
@@ -79,18 +87,18 @@ function measuredOf(point: NonNullable<Metric['data']['value']>['dataPoints'][nu
   return { ...totalsOf(point), buckets: '[]' };
 }
 
-function numberOf({ value }: NumberDataPoint): Measured | Reason {
+function numberOf({ value }: NumberDataPoint): Measured | RejectionReason {
   const number = Number(value.value);
   return Number.isFinite(number) ? { value: number, count: 0, buckets: null } : 'no-value';
 }
 
-function histogramOf(point: HistogramDataPoint): Measured | Reason {
+function histogramOf(point: HistogramDataPoint): Measured | RejectionReason {
   if (point.bucketCounts.length > limits.bucketsMax) return 'too-large';
   const buckets = explicitBuckets(point);
   return buckets === undefined ? 'no-value' : { ...totalsOf(point), buckets: JSON.stringify(buckets) };
 }
 
-function exponentialOf(point: ExponentialHistogramDataPoint): Measured | Reason {
+function exponentialOf(point: ExponentialHistogramDataPoint): Measured | RejectionReason {
   const { positive, negative } = point;
   const count = (positive?.bucketCounts.length ?? 0) + (negative?.bucketCounts.length ?? 0);
   if (count > limits.bucketsMax) return 'too-large';
@@ -102,7 +110,7 @@ function totalsOf(point: { readonly sum?: number | undefined; readonly count: bi
   return { value: Number.isFinite(sum) ? sum : 0, count: Number(count) };
 }
 
-function seriesOf({ name, unit, data }: Metric, source: TelemetrySource): Omit<Series, 'fields'> {
+function seriesOf({ name, unit, data }: Metric, source: TelemetrySource): Omit<MetricSeries, 'fields'> {
   const isDelta =
     data.value !== undefined &&
     'aggregationTemporality' in data.value &&

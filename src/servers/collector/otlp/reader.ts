@@ -4,7 +4,7 @@ import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
  * Reads protobuf in place: a part is identified by its end offset, and nothing is allocated unless it is
  * kept. Throws an error that describes the malformed bytes.
  */
-export class Reader extends BinaryReader {
+export class ProtobufReader extends BinaryReader {
   readonly #bytes: Buffer;
 
   constructor(bytes: Buffer) {

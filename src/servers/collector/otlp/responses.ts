@@ -12,13 +12,13 @@ import {
   FailureSchema,
 } from '../gen/otlp_pb.js';
 import type { StoreResult } from '../store/thread.ts';
-import type { Signal } from './decode.ts';
+import type { OtlpSignal } from './decode.ts';
 
 export const contentTypes = { json: 'application/json', protobuf: 'application/x-protobuf' } as const;
 
 /** Returns the body of a success response, in the encoding of the request. */
 export function encodeSuccessResponse(
-  signal: Signal,
+  signal: OtlpSignal,
   isJson: boolean,
   { refused, message }: StoreResult,
 ): string | Buffer {
@@ -36,7 +36,7 @@ export function encodeSuccessResponse(
   }
 }
 
-export function failureOf(message: string, isJson: boolean): string | Buffer {
+export function encodeFailureResponse(message: string, isJson: boolean): string | Buffer {
   return encode(FailureSchema, { message }, isJson);
 }
 

@@ -1,12 +1,16 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify';
 import { isLoopback } from '../../../application/service/index.ts';
 import { HttpProblem } from '../errors.ts';
-import type { Intake } from '../intake.ts';
-import { type RawRequest, signals } from './decode.ts';
-import { contentTypes, encodeSuccessResponse, failureOf } from './responses.ts';
+import type { TelemetryIntake } from '../intake.ts';
+import { otlpSignals, type RawRequest } from './decode.ts';
+import { contentTypes, encodeFailureResponse, encodeSuccessResponse } from './responses.ts';
 
 /** OTLP/HTTP: `POST /v1/logs`, `/v1/traces` and `/v1/metrics`. */
-export function addOtlp(app: FastifyInstance, intake: Intake, requireKey: onRequestHookHandler): void {
+export function addOtlpRoutes(
+  app: FastifyInstance,
+  intake: TelemetryIntake,
+  requireKey: onRequestHookHandler,
+): void {
   app.register(async (scope) => {
     scope.removeAllContentTypeParsers();
     // The handler reads the body itself, because it knows how much is already queued.
@@ -14,7 +18,7 @@ export function addOtlp(app: FastifyInstance, intake: Intake, requireKey: onRequ
     scope.addHook('onSend', async (request, reply, payload) => {
       return reply.statusCode < 400 ? payload : statusInstead(request, reply, String(payload));
     });
-    for (const signal of signals) {
+    for (const signal of otlpSignals) {
       const admit: onRequestHookHandler = (_request, _reply, done) => {
         intake.admit(signal);
         done();
@@ -61,5 +65,5 @@ function statusInstead(request: FastifyRequest, reply: FastifyReply, payload: st
   const { error } = JSON.parse(payload) as { readonly error: { readonly message: string } };
   const isJson = typeOf(request.headers['content-type']) !== contentTypes.protobuf;
   reply.type(isJson ? contentTypes.json : contentTypes.protobuf);
-  return failureOf(error.message, isJson);
+  return encodeFailureResponse(error.message, isJson);
 }

@@ -1,20 +1,20 @@
 import { type ExportTraceServiceRequest, type Span, StatusCode } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
 import { type SpanRecord, spanKinds, type TelemetrySource } from '../records.ts';
-import { type Refusals, timestampRefusal } from '../refusals.ts';
-import type { Budget } from './budget.ts';
-import { boundedJson, fieldsOf, sourceOf, validId } from './values.ts';
+import { type RejectionCounts, timestampRefusal } from '../refusals.ts';
+import type { ExpansionBudget } from './budget.ts';
+import { boundedJson, telemetrySourceOf, toJsonAttributes, validId } from './values.ts';
 
 /** The spans of a request that can be stored; the others are counted in `refused`. */
 export function readSpans(
   request: ExportTraceServiceRequest,
-  refused: Refusals,
+  refused: RejectionCounts,
   nowMs: number,
-  budget: Budget,
+  budget: ExpansionBudget,
 ): SpanRecord[] {
   const records: SpanRecord[] = [];
   for (const { resource, scopeSpans } of request.resourceSpans) {
-    const source = sourceOf(resource, budget);
+    const source = telemetrySourceOf(resource, budget);
     for (const { scope, spans } of scopeSpans) {
       budget.addRecords(spans.length);
       for (const span of spans) {
@@ -27,7 +27,13 @@ export function readSpans(
   return records;
 }
 
-function readSpan(span: Span, scope: string, source: TelemetrySource, nowMs: number, budget: Budget) {
+function readSpan(
+  span: Span,
+  scope: string,
+  source: TelemetrySource,
+  nowMs: number,
+  budget: ExpansionBudget,
+) {
   const traceId = validId(span.traceId, 16);
   const spanId = validId(span.spanId, 8);
   if (traceId === undefined || spanId === undefined) return 'no-id';
@@ -38,7 +44,7 @@ function readSpan(span: Span, scope: string, source: TelemetrySource, nowMs: num
   if (span.endTimeUnixNano < span.startTimeUnixNano) return 'backwards';
   // This is checked first, to avoid serialising up to half a million events and links.
   if ((span.events.length + span.links.length) * eventCharsMin > limits.recordCharsMax) return 'too-large';
-  const named = fieldsOf(span.attributes);
+  const named = toJsonAttributes(span.attributes);
   if (scope !== '') named['otel.scope.name'] = scope;
   const fields = boundedJson(named);
   const events = eventsOf(span);
@@ -73,12 +79,12 @@ function eventsOf({ events, links }: Span): string {
     events: events.map(({ name, timeUnixNano, attributes }) => ({
       name,
       timeMs: microseconds(timeUnixNano) / 1_000,
-      fields: fieldsOf(attributes),
+      fields: toJsonAttributes(attributes),
     })),
     links: links.map(({ traceId, spanId, attributes }) => ({
       traceId: Buffer.from(traceId).toString('hex'),
       spanId: Buffer.from(spanId).toString('hex'),
-      fields: fieldsOf(attributes),
+      fields: toJsonAttributes(attributes),
     })),
   });
 }

@@ -1,11 +1,11 @@
 import type { AnyValue, KeyValue, Resource } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
 import type { TelemetrySource } from '../records.ts';
-import type { Budget } from './budget.ts';
+import type { ExpansionBudget } from './budget.ts';
 
 /** An attribute value in its JSON form. */
-export type JsonAttribute = string | number | boolean | null | readonly JsonAttribute[] | Fields;
-export type Fields = { [name: string]: JsonAttribute };
+export type JsonAttribute = string | number | boolean | null | readonly JsonAttribute[] | JsonAttributes;
+export type JsonAttributes = { [name: string]: JsonAttribute };
 
 export function toJsonAttribute(any: AnyValue | undefined): JsonAttribute {
   const value = any?.value;
@@ -22,7 +22,7 @@ export function toJsonAttribute(any: AnyValue | undefined): JsonAttribute {
     case 'arrayValue':
       return value.value.values.map(toJsonAttribute);
     case 'kvlistValue':
-      return fieldsOf(value.value.values);
+      return toJsonAttributes(value.value.values);
     case 'bytesValue':
       return Buffer.from(value.value).toString('base64');
     default:
@@ -30,14 +30,14 @@ export function toJsonAttribute(any: AnyValue | undefined): JsonAttribute {
   }
 }
 
-export function fieldsOf(attributes: readonly KeyValue[]): Fields {
+export function toJsonAttributes(attributes: readonly KeyValue[]): JsonAttributes {
   // Without a prototype: `__proto__` is a name like any other.
-  const fields: Fields = Object.create(null);
+  const fields: JsonAttributes = Object.create(null);
   for (const { key, value } of attributes) fields[key] = toJsonAttribute(value);
   return fields;
 }
 
-export function textOf(value: JsonAttribute): string {
+export function attributeTextOf(value: JsonAttribute): string {
   return typeof value === 'string' ? value : boundedJson(value);
 }
 
@@ -54,26 +54,31 @@ function charsOf(value: JsonAttribute): number {
   if (typeof value !== 'object' || value === null) return 1;
   let chars = 2;
   if (Array.isArray(value)) for (const each of value) chars += charsOf(each);
-  else for (const name in value) chars += name.length + charsOf((value as Fields)[name] as JsonAttribute);
+  else
+    for (const name in value)
+      chars += name.length + charsOf((value as JsonAttributes)[name] as JsonAttribute);
   return chars;
 }
 
 /** The same text for the same fields, whatever order they came in. */
-export function orderedJson(fields: Fields): string {
+export function orderedJson(fields: JsonAttributes): string {
   return boundedJson(Object.fromEntries(Object.entries(fields).toSorted(([a], [b]) => (a < b ? -1 : 1))));
 }
 
 const named = ['service.name', 'service.instance.id'];
 
-export function sourceOf(resource: Resource | undefined, budget: Budget): TelemetrySource {
-  const fields = fieldsOf(resource?.attributes ?? []);
-  const service = textOf(fields['service.name'] ?? 'unknown_service');
+export function telemetrySourceOf(
+  resource: Resource | undefined,
+  budget: ExpansionBudget,
+): TelemetrySource {
+  const fields = toJsonAttributes(resource?.attributes ?? []);
+  const service = attributeTextOf(fields['service.name'] ?? 'unknown_service');
   const others = Object.entries(fields).filter(([name]) => !named.includes(name));
   const json = orderedJson(Object.fromEntries(others));
   budget.addChars(json.length);
   return {
     service: service.slice(0, limits.nameCharsMax),
-    instance: textOf(fields['service.instance.id'] ?? service).slice(0, limits.nameCharsMax),
+    instance: attributeTextOf(fields['service.instance.id'] ?? service).slice(0, limits.nameCharsMax),
     resource: json,
   };
 }

@@ -2,20 +2,20 @@ import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlit
 import { describeError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { TelemetrySource } from '../records.ts';
-import { fileOf, listSliceStarts } from '../store/folder.ts';
-import { epochOf, idParts } from '../store/record-id.ts';
+import { listSliceStarts, slicePathOf } from '../store/folder.ts';
+import { idEpochOf, recordIdLayout } from '../store/record-id.ts';
 import { schemaVersion } from '../store/schema.ts';
 import { sqliteFailure } from '../store/sqlite-failure.ts';
 import { isSelected } from './log-filter.ts';
-import type { Selection } from './query-string.ts';
+import type { SourceSelection } from './query-string.ts';
 
-export type Row = Readonly<Record<string, string | number | Uint8Array | null>>;
+export type SqliteRow = Readonly<Record<string, string | number | Uint8Array | null>>;
 
 /** Read access to all slices, which are the SQLite files that each hold one period of telemetry. */
-export class Archive {
+export class TelemetryArchive {
   readonly #folder: string;
   readonly #onDamaged: (startMs: number, error: string) => void;
-  readonly #slices = new Map<number, ReadableSlice>();
+  readonly #slices = new Map<number, TelemetryFileReader>();
   readonly #damaged = new Set<number>();
 
   constructor(folder: string, onDamaged: (startMs: number, error: string) => void) {
@@ -35,11 +35,11 @@ export class Archive {
   }
 
   /** Runs a query on each slice, latest first. An unreadable slice is skipped, and reported once. */
-  *query<T>(run: (slice: ReadableSlice) => T): Generator<T> {
+  *query<T>(run: (slice: TelemetryFileReader) => T): Generator<T> {
     for (const startMs of this.refresh().toReversed()) {
       if (this.#damaged.has(startMs)) continue;
       try {
-        const slice = this.#slices.get(startMs) ?? ReadableSlice.open(this.#folder, startMs);
+        const slice = this.#slices.get(startMs) ?? TelemetryFileReader.open(this.#folder, startMs);
         if (slice === undefined) continue;
         this.#slices.set(startMs, slice);
         yield run(slice);
@@ -60,7 +60,7 @@ export class Archive {
   }
 }
 
-export class ReadableSlice {
+export class TelemetryFileReader {
   readonly startMs: number;
   /** The time that this slice's record ids count from; see record-id.ts. */
   readonly epochMs: number;
@@ -69,8 +69,8 @@ export class ReadableSlice {
   readonly #sources = new Map<number, TelemetrySource>();
 
   /** Returns undefined if the slice is still being created, or has another schema version. */
-  static open(folder: string, startMs: number): ReadableSlice | undefined {
-    const slice = new ReadableSlice(fileOf(folder, startMs), startMs);
+  static open(folder: string, startMs: number): TelemetryFileReader | undefined {
+    const slice = new TelemetryFileReader(slicePathOf(folder, startMs), startMs);
     const [version] = slice.all('PRAGMA user_version');
     if (version?.user_version === schemaVersion) return slice;
     slice.close();
@@ -79,17 +79,17 @@ export class ReadableSlice {
 
   private constructor(file: string, startMs: number) {
     this.startMs = startMs;
-    this.epochMs = epochOf(startMs);
+    this.epochMs = idEpochOf(startMs);
     this.#database = new DatabaseSync(file, { readOnly: true, timeout: limits.busyMs });
   }
 
-  all<Result = Row>(sql: string, ...values: readonly SQLInputValue[]): Result[] {
+  all<Result = SqliteRow>(sql: string, ...values: readonly SQLInputValue[]): Result[] {
     return this.#prepared(sql).all(...values.map(exact)) as Result[];
   }
 
   /** Iterates row by row, so that the caller can stop early. */
-  each(sql: string, ...values: readonly SQLInputValue[]): Iterable<Row> {
-    return this.#prepared(sql).iterate(...values.map(exact)) as Iterable<Row>;
+  each(sql: string, ...values: readonly SQLInputValue[]): Iterable<SqliteRow> {
+    return this.#prepared(sql).iterate(...values.map(exact)) as Iterable<SqliteRow>;
   }
 
   source(id: number): TelemetrySource {
@@ -101,12 +101,12 @@ export class ReadableSlice {
    * Decodes the low bits of a record id: its source, and its mark (a log level, or whether a span failed).
    */
   originOf(id: number): TelemetrySource & { readonly mark: number } {
-    const { perPlace, marks } = idParts;
+    const { perPlace, marks } = recordIdLayout;
     return { ...this.source(Math.floor((id % perPlace) / marks)), mark: id % marks };
   }
 
   /** Returns the ids of the matching sources, or undefined if all match. */
-  sourcesOf({ services, instances }: Selection): readonly number[] | undefined {
+  sourcesOf({ services, instances }: SourceSelection): readonly number[] | undefined {
     if (services.length + instances.length === 0) return undefined;
     this.#readSources();
     return [...this.#sources]

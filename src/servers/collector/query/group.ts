@@ -1,5 +1,5 @@
 import { type Distribution, DistributionSum } from '../core/distribution.ts';
-import type { CounterIncrease, Reading } from '../core/growth.ts';
+import type { CounterIncrease, SeriesReading } from '../core/growth.ts';
 import type { TimeSteps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
 import type { SeriesKind } from '../records.ts';
@@ -31,7 +31,10 @@ export class SeriesGroup {
   }
 
   /** Adds the increases of a cumulative series. */
-  addGrowth(growth: Iterable<CounterIncrease<Distribution>>, readings: readonly Reading<unknown>[]): void {
+  addGrowth(
+    growth: Iterable<CounterIncrease<Distribution>>,
+    readings: readonly SeriesReading<unknown>[],
+  ): void {
     this.#note(readings);
     for (const { fromMs, toMs, value } of growth) {
       this.#firstMs = Math.min(this.#firstMs, fromMs);
@@ -44,7 +47,7 @@ export class SeriesGroup {
   }
 
   /** Adds a gauge series. Each point holds until the next one is due, plus half a period. */
-  addValues(readings: readonly Reading<Distribution>[]): void {
+  addValues(readings: readonly SeriesReading<Distribution>[]): void {
     const { startMs, stepMs, count } = this.#steps;
     const gapMs = this.#note(readings);
     let at = 0;
@@ -108,7 +111,7 @@ export class SeriesGroup {
   }
 
   /** Records where a series ends, and returns the interval between its points. */
-  #note(readings: readonly Reading<unknown>[]): number {
+  #note(readings: readonly SeriesReading<unknown>[]): number {
     const lastMs = readings.at(-1)?.timeMs ?? 0;
     const before = readings.at(-2);
     const gapMs = before && Math.min(limits.pointGapMs, lastMs - before.timeMs);

@@ -1,5 +1,5 @@
-import type { Series } from '../records.ts';
-import type { Archive } from './archive.ts';
+import type { MetricSeries } from '../records.ts';
+import type { TelemetryArchive } from './archive.ts';
 
 /** An instance that has sent telemetry. */
 export interface KnownInstance {
@@ -12,7 +12,7 @@ export interface KnownInstance {
   readonly lastMs: number;
 }
 
-export function findInstances(archive: Archive, sinceMs: number): KnownInstance[] {
+export function findInstances(archive: TelemetryArchive, sinceMs: number): KnownInstance[] {
   const found = new Map<string, KnownInstance>();
   const sql = `SELECT service, instance, resource, first AS firstMs, last AS lastMs FROM sources
     WHERE last >= ? ORDER BY last DESC`;
@@ -27,10 +27,10 @@ export function findInstances(archive: Archive, sinceMs: number): KnownInstance[
   );
 }
 
-export type KnownMetric = Pick<Series, 'name' | 'unit' | 'kind'>;
+export type KnownMetric = Pick<MetricSeries, 'name' | 'unit' | 'kind'>;
 
 /** Lists the known metrics by name. */
-export function findMetrics(archive: Archive): KnownMetric[] {
+export function findMetrics(archive: TelemetryArchive): KnownMetric[] {
   const sql = 'SELECT DISTINCT name, unit, kind FROM series';
   const rows = [...archive.query((slice) => slice.all<KnownMetric>(sql))].flat();
   const found = new Map(rows.map((row) => [JSON.stringify(row), row]));

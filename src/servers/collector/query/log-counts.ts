@@ -1,13 +1,13 @@
 import { TimeSteps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
-import { type Level, levels } from '../records.ts';
-import { idParts, lowestId } from '../store/record-id.ts';
-import type { Archive, ReadableSlice } from './archive.ts';
+import { type LogLevelName, logLevels } from '../records.ts';
+import { lowestId, recordIdLayout } from '../store/record-id.ts';
+import type { TelemetryArchive, TelemetryFileReader } from './archive.ts';
 import { indexedTerms, isSelected, type LogFilter } from './log-filter.ts';
 import type { TimeRange } from './query-string.ts';
 import { fullTextQueryOf } from './words.ts';
 
-const { perPlace } = idParts;
+const { perPlace } = recordIdLayout;
 
 /**
  * Record counts by time, level and origin. Whole steps are counted, so the edges may include extra records.
@@ -18,7 +18,7 @@ export interface LogCounts {
   /** The start time of each step. */
   readonly timesMs: readonly number[];
   /** Records of each level in each step. */
-  readonly histogram: Readonly<Partial<Record<Level, readonly number[]>>>;
+  readonly histogram: Readonly<Partial<Record<LogLevelName, readonly number[]>>>;
   /**
    * Counts per value, highest first. A selection filters all lists but its own, so that other values stay
    * selectable.
@@ -30,14 +30,20 @@ export interface LogCounts {
 
 export type ValueCounts = readonly (readonly [value: string, count: number])[];
 
-export function countLogs(archive: Archive, query: LogFilter & TimeRange): LogCounts {
+export function countLogs(archive: TelemetryArchive, query: LogFilter & TimeRange): LogCounts {
   const steps = new TimeSteps(query.fromMs, query.toMs, stepFor(query.toMs - query.fromMs));
   const { startMs, stepMs, timesMs } = steps;
-  const histogram: Partial<Record<Level, number[]>> = {};
+  const histogram: Partial<Record<LogLevelName, number[]>> = {};
   const facets = { levels: new Map(), services: new Map(), instances: new Map() };
   let total = 0;
 
-  const add = (level: Level, service: string, instance: string, step: number, count: number): void => {
+  const add = (
+    level: LogLevelName,
+    service: string,
+    instance: string,
+    step: number,
+    count: number,
+  ): void => {
     const inLevel = isSelected<string>(query.levels, level);
     const inService = isSelected(query.services, service);
     const inInstance = isSelected(query.instances, instance);
@@ -55,7 +61,7 @@ export function countLogs(archive: Archive, query: LogFilter & TimeRange): LogCo
     for (const { counted, count } of rows) {
       const { service, instance, mark } = slice.originOf(Number(counted));
       const step = Math.floor(Number(counted) / perPlace) - startMs / stepMs;
-      add(levels[mark] ?? 'unset', service, instance, step, Number(count));
+      add(logLevels[mark] ?? 'unset', service, instance, step, Number(count));
     }
   }
   return {
@@ -75,7 +81,7 @@ export function countLogs(archive: Archive, query: LogFilter & TimeRange): LogCo
  * slower.
  */
 function countSlice(
-  slice: ReadableSlice,
+  slice: TelemetryFileReader,
   match: string | undefined,
   { startMs, endMs, stepMs }: TimeSteps,
 ) {
@@ -90,7 +96,7 @@ function countSlice(
     return { slice, rows };
   }
   const rows = slice.all(
-    `SELECT (rowid / ${idParts.perMs} + ?) / ? * ${perPlace} + rowid % ${perPlace} AS counted,
+    `SELECT (rowid / ${recordIdLayout.perMs} + ?) / ? * ${perPlace} + rowid % ${perPlace} AS counted,
        count(*) AS count
      FROM logs_text WHERE logs_text MATCH ? AND rowid >= ? AND rowid < ? GROUP BY 1`,
     ...[epochMs, stepMs, match, lowestId(startMs, epochMs), lowestId(endMs, epochMs)],

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { levels } from '../records.ts';
-import { logs, shop, type TestLogLine } from '../testing/messages.ts';
+import { logLevels } from '../records.ts';
+import { logsRequest, shopResource, type TestLogLine } from '../testing/messages.ts';
 import { logQuery, StoreUnderTest } from '../testing/store.ts';
 import { countLogs } from './log-counts.ts';
-import { logTest } from './log-filter.ts';
+import { logPredicateOf } from './log-filter.ts';
 import { findLogs, type LogQuery } from './logs.ts';
 
 const nowMs = Date.UTC(2026, 1, 3, 12);
@@ -25,11 +25,11 @@ it('filters log records by each criterion, latest first', () => {
   const fields = { 'http.route': '/orders', code: 503 };
   store.take(
     'logs',
-    logs([{ timeMs: nowMs, body: 'order refused', severity: 17, fields, traceId }]),
+    logsRequest([{ timeMs: nowMs, body: 'order refused', severity: 17, fields, traceId }]),
     nowMs,
   );
-  store.take('logs', logs([{ timeMs: nowMs + 1, body: 'order taken' }], till), nowMs);
-  store.take('logs', logs([{ timeMs: nowMs - 1, body: 'till opened' }], till), nowMs);
+  store.take('logs', logsRequest([{ timeMs: nowMs + 1, body: 'order taken' }], till), nowMs);
+  store.take('logs', logsRequest([{ timeMs: nowMs - 1, body: 'till opened' }], till), nowMs);
 
   expect(found({})).toEqual(['order taken', 'order refused', 'till opened']);
   expect(found({ text: 'order' })).toEqual(['order taken', 'order refused']);
@@ -59,8 +59,12 @@ it('filters log records by each criterion, latest first', () => {
 
 it('counts logs by time, level and source, without filtering a facet by itself', () => {
   const line = (timeMs: number, severity: number): TestLogLine => ({ timeMs, body: 'a word', severity });
-  store.take('logs', logs([line(nowMs, 9), line(nowMs + 9_999, 9), line(nowMs + 10_000, 17)]), nowMs);
-  store.take('logs', logs([line(nowMs, 17)], till), nowMs);
+  store.take(
+    'logs',
+    logsRequest([line(nowMs, 9), line(nowMs + 9_999, 9), line(nowMs + 10_000, 17)]),
+    nowMs,
+  );
+  store.take('logs', logsRequest([line(nowMs, 17)], till), nowMs);
   const range = { fromMs: nowMs, toMs: nowMs + 20_000 };
   for (const text of ['', 'word']) {
     expect(countLogs(store.archive, logQuery({ ...range, text, levels: ['error'] }))).toEqual({
@@ -99,13 +103,13 @@ it('pages through each matching record once, in order, and agrees with the count
   fc.assert(
     fc.property(
       fc.array(someLogs, { maxLength: 4 }),
-      fc.subarray(levels.slice(3, 6)),
+      fc.subarray(logLevels.slice(3, 6)),
       fc.subarray(['shop', 'till']),
       fc.constantFrom('', 'a', '-b a'),
       fc.integer({ min: 1, max: 7 }),
       (batches, chosen, services, text, limit) => {
         const filter = logQuery({ levels: chosen, services, text, limit });
-        const fits = logTest(filter);
+        const fits = logPredicateOf(filter);
         const expected: string[] = [];
         const own = new StoreUnderTest();
         try {
@@ -113,9 +117,13 @@ it('pages through each matching record once, in order, and agrees with the count
             for (const [index, { ms, word, severity, service }] of batch.entries()) {
               const timeMs = nowMs + ms;
               const body = `${word} #${hour}.${index}`;
-              const who = { ...shop, 'service.name': service };
+              const who = { ...shopResource, 'service.name': service };
               // Batches that arrive hours apart go into different files.
-              own.take('logs', logs([{ timeMs, body, severity }], who), nowMs + (6 + hour) * 3_600_000);
+              own.take(
+                'logs',
+                logsRequest([{ timeMs, body, severity }], who),
+                nowMs + (6 + hour) * 3_600_000,
+              );
               const record = { timeMs, level: Math.ceil(severity / 4), body, words: '', fields: '{}' };
               const source = { service, instance: 'shop-1', resource: '{}' };
               if (fits({ ...record, source, traceId: null, spanId: null }))

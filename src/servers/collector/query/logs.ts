@@ -1,8 +1,8 @@
 import { limits } from '../limits.ts';
-import type { Fields } from '../otlp/values.ts';
-import { type Level, levels } from '../records.ts';
-import { epochOf, lowestId, timeOfId } from '../store/record-id.ts';
-import type { Archive, ReadableSlice, Row } from './archive.ts';
+import type { JsonAttributes } from '../otlp/values.ts';
+import { type LogLevelName, logLevels } from '../records.ts';
+import { idEpochOf, lowestId, timeOfId } from '../store/record-id.ts';
+import type { SqliteRow, TelemetryArchive, TelemetryFileReader } from './archive.ts';
 import { indexedTerms, type LogFilter } from './log-filter.ts';
 import { type OriginCondition, originCondition } from './origins.ts';
 import type { TimeRange } from './query-string.ts';
@@ -11,13 +11,13 @@ import { fullTextQueryOf } from './words.ts';
 export interface PageQuery extends TimeRange {
   readonly limit: number;
   /** The cursor from the previous page. Only later positions are returned. */
-  readonly after?: Position | undefined;
+  readonly after?: PageCursor | undefined;
 }
 
 export type LogQuery = LogFilter & PageQuery;
 
 /** A record's position in the result order: latest first, with ties broken by latest arrival. */
-export interface Position {
+export interface PageCursor {
   readonly sliceMs: number;
   readonly id: number;
 }
@@ -25,30 +25,30 @@ export interface Position {
 /** A log record in a query result. */
 export interface FoundLog {
   readonly timeMs: number;
-  readonly level: Level;
+  readonly level: LogLevelName;
   readonly service: string;
   readonly instance: string;
   readonly body: string;
   readonly traceId?: string | undefined;
   readonly spanId?: string | undefined;
-  readonly fields: Fields;
+  readonly fields: JsonAttributes;
 }
 
 export interface LogPage {
   readonly records: readonly FoundLog[];
   /** Undefined when there are no more. */
-  readonly next: Position | undefined;
+  readonly next: PageCursor | undefined;
 }
 
 interface Found {
-  readonly position: Position;
+  readonly position: PageCursor;
   /** The size of the record's body and fields. */
   readonly chars: number;
   readonly record: FoundLog;
 }
 
 /** Returns the latest records that match a filter. */
-export function findLogs(archive: Archive, query: LogQuery): LogPage {
+export function findLogs(archive: TelemetryArchive, query: LogQuery): LogPage {
   let found: Found[] = [];
   // One record beyond the limit shows whether there is a next page.
   const enough = query.limit + 1;
@@ -72,7 +72,7 @@ function latestFirst(a: Found, b: Found): number {
 
 /** `last` is the earliest record of the page so far. Earlier ones cannot be part of it. */
 function searchSlice(
-  slice: ReadableSlice,
+  slice: TelemetryFileReader,
   query: LogQuery,
   limit: number,
   last: Found | undefined,
@@ -98,7 +98,7 @@ function searchSlice(
   for (const row of rows) {
     const position = { sliceMs: startMs, id: Number(row.id) };
     const rowChars = String(row.body).length + String(row.fields).length;
-    found.push({ position, chars: rowChars, record: recordOf(row, slice) });
+    found.push({ position, chars: rowChars, record: logFromRow(row, slice) });
     chars += rowChars;
     if (chars > limits.pageCharsMax) break;
   }
@@ -106,20 +106,20 @@ function searchSlice(
 }
 
 /** Returns the exclusive upper id bound of the next page in a slice. */
-function endBefore(after: Position | undefined, { startMs, epochMs }: ReadableSlice): number {
+function endBefore(after: PageCursor | undefined, { startMs, epochMs }: TelemetryFileReader): number {
   if (after === undefined) return Number.MAX_SAFE_INTEGER;
   if (after.sliceMs === startMs) return after.id;
-  const timeMs = timeOfId(after.id, epochOf(after.sliceMs));
+  const timeMs = timeOfId(after.id, idEpochOf(after.sliceMs));
   return lowestId(startMs > after.sliceMs ? timeMs : timeMs + 1, epochMs);
 }
 
 /** Scans without search terms. It reads only the steps that have a matching source. */
 function* scan(
-  slice: ReadableSlice,
+  slice: TelemetryFileReader,
   condition: OriginCondition,
   [low, high]: readonly [number, number],
   limit: number,
-): Generator<Row> {
+): Generator<SqliteRow> {
   const page = `SELECT * FROM logs WHERE id >= ? AND id < ? ${condition('id')} ORDER BY id DESC LIMIT ?`;
   if (condition('id') === '') {
     yield* slice.each(page, low, high, limit);
@@ -144,21 +144,21 @@ function* scan(
   }
 }
 
-export function recordOf(row: Row, slice: ReadableSlice): FoundLog {
+export function logFromRow(row: SqliteRow, slice: TelemetryFileReader): FoundLog {
   const { service, instance, mark } = slice.originOf(Number(row.id));
   return {
     timeMs: timeOfId(Number(row.id), slice.epochMs),
-    level: levels[mark] ?? 'unset',
+    level: logLevels[mark] ?? 'unset',
     service,
     instance,
     body: String(row.body),
-    traceId: hex(row.trace),
-    spanId: hex(row.span),
+    traceId: idToHex(row.trace),
+    spanId: idToHex(row.span),
     fields: JSON.parse(String(row.fields)),
   };
 }
 
-export function hex(id: unknown): string | undefined {
+export function idToHex(id: unknown): string | undefined {
   return id instanceof Uint8Array ? Buffer.from(id).toString('hex') : undefined;
 }
 

@@ -1,13 +1,13 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { must } from '../../../foundation/std/index.ts';
-import { failureOf, type ThreadReply, type ThreadRequest } from '../thread.ts';
-import { Archive } from './archive.ts';
-import { type QueryNotice, type QueryRequest, queries } from './thread.ts';
+import { serializeError, type ThreadReply, type ThreadRequest } from '../thread.ts';
+import { TelemetryArchive } from './archive.ts';
+import { type QueryNotice, type QueryRequest, queryHandlers } from './thread.ts';
 
 /** The reader thread, which keeps a long search from blocking ingestion and live tails. */
 const channel = must(parentPort, 'a channel to the main thread');
 const { folder } = workerData as { readonly folder: string };
-const archive = new Archive(folder, (startMs, error) => {
+const archive = new TelemetryArchive(folder, (startMs, error) => {
   const notice: QueryNotice = { startMs, error };
   channel.postMessage({ notice });
 });
@@ -20,9 +20,9 @@ channel.on('message', (request: ThreadRequest<QueryRequest> | 'end') => {
   }
   const { id, input } = request;
   try {
-    const run = queries[input.name] as (from: Archive, query: unknown) => unknown;
+    const run = queryHandlers[input.name] as (from: TelemetryArchive, query: unknown) => unknown;
     channel.postMessage({ id, value: run(archive, input.query) } satisfies ThreadReply);
   } catch (error) {
-    channel.postMessage({ id, failure: failureOf(error) } satisfies ThreadReply);
+    channel.postMessage({ id, failure: serializeError(error) } satisfies ThreadReply);
   }
 });

@@ -2,7 +2,7 @@ import { didYouMean, HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
 /** Selects records by their source and attributes. An empty list matches all. */
-export interface Selection {
+export interface SourceSelection {
   readonly services: readonly string[];
   readonly instances: readonly string[];
   readonly fields: readonly (readonly [name: string, value: string])[];
@@ -29,13 +29,13 @@ export class QueryString {
     const unknown = Object.keys(this.#given).find((name) => !known.includes(name));
     if (unknown === undefined) return;
     const guess = didYouMean(unknown, known) || ` Known: ${known.join(', ')}.`;
-    throw invalid(`There is no parameter ${JSON.stringify(unknown.slice(0, 80))}.${guess}`);
+    throw invalidQueryError(`There is no parameter ${JSON.stringify(unknown.slice(0, 80))}.${guess}`);
   }
 
   text(name: string): string {
     const value = this.#given[name] ?? '';
     if (typeof value === 'string') return value;
-    throw invalid(`${name} may be given once.`);
+    throw invalidQueryError(`${name} may be given once.`);
   }
 
   /** Returns all values of a parameter. */
@@ -53,7 +53,9 @@ export class QueryString {
     return this.list(name).map((value) => {
       const choice = possible.find((each) => each === value.toLowerCase());
       if (choice !== undefined) return choice;
-      throw invalid(`${name} is one of ${possible.join(', ')}, not ${JSON.stringify(value.slice(0, 80))}.`);
+      throw invalidQueryError(
+        `${name} is one of ${possible.join(', ')}, not ${JSON.stringify(value.slice(0, 80))}.`,
+      );
     });
   }
 
@@ -62,7 +64,9 @@ export class QueryString {
     if (text === '') return fallback;
     const value = Number(text);
     if (/^\d+(\.\d+)?$/.test(text) && value >= min && value <= max) return value;
-    throw invalid(`${name} is a number from ${min} to ${max}, not ${JSON.stringify(text.slice(0, 80))}.`);
+    throw invalidQueryError(
+      `${name} is a number from ${min} to ${max}, not ${JSON.stringify(text.slice(0, 80))}.`,
+    );
   }
 
   flag(name: string): boolean {
@@ -70,11 +74,13 @@ export class QueryString {
   }
 
   /** The parameters `service`, `instance` and `field`, which has the form `name=value`. */
-  get selection(): Selection {
+  get selection(): SourceSelection {
     const fields = this.each('field').map((text): [string, string] => {
       const at = text.indexOf('=');
       if (at > 0) return [text.slice(0, at), text.slice(at + 1)];
-      throw invalid(`field is like http.route=/orders, not ${JSON.stringify(text.slice(0, 80))}.`);
+      throw invalidQueryError(
+        `field is like http.route=/orders, not ${JSON.stringify(text.slice(0, 80))}.`,
+      );
     });
     return { services: this.list('service'), instances: this.list('instance'), fields };
   }
@@ -84,7 +90,7 @@ export class QueryString {
     const toMs = this.#time('to', this.#nowMs);
     const fromMs = this.#time('from', toMs - defaultRangeMs);
     if (fromMs < toMs && toMs - fromMs <= rangeMsMax) return { fromMs, toMs };
-    throw invalid(`from has to lie before to, by ${rangeMsMax / 86_400_000} days at most.`);
+    throw invalidQueryError(`from has to lie before to, by ${rangeMsMax / 86_400_000} days at most.`);
   }
 
   #time(name: string, fallback: number): number {
@@ -95,7 +101,7 @@ export class QueryString {
     const timeMs = /^\d{1,14}$/.test(text) ? Number(text) : Date.parse(text);
     if (timeMs >= 0) return timeMs;
     const form = 'milliseconds since 1970, a date such as 2026-02-03T19:19:40Z, or a time ago such as 15m';
-    throw invalid(`${name} is ${form}, not ${JSON.stringify(text.slice(0, 80))}.`);
+    throw invalidQueryError(`${name} is ${form}, not ${JSON.stringify(text.slice(0, 80))}.`);
   }
 }
 
@@ -104,14 +110,16 @@ const defaultRangeMs = 15 * 60_000;
 const rangeMsMax = 400 * 86_400_000;
 
 /** Returns the step of a chart. Throws if there would be too many steps. */
-export function stepOf(query: QueryString): number {
+export function chartStepOf(query: QueryString): number {
   const { fromMs, toMs } = query.range;
   const fallback = Math.max(5_000, Math.ceil((toMs - fromMs) / 180 / 5_000) * 5_000);
   const stepMs = Math.round(query.number('stepMs', 1_000, 86_400_000, fallback));
   if ((toMs - fromMs) / stepMs <= limits.seriesStepsMax) return stepMs;
-  throw invalid(`These are over ${limits.seriesStepsMax} steps: choose a longer stepMs, or less time.`);
+  throw invalidQueryError(
+    `These are over ${limits.seriesStepsMax} steps: choose a longer stepMs, or less time.`,
+  );
 }
 
-export function invalid(text: string): HoldfastError {
+export function invalidQueryError(text: string): HoldfastError {
   return new HoldfastError('invalid_argument', text);
 }

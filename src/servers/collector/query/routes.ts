@@ -3,13 +3,13 @@ import type { Clock } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { queueFullError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { levels } from '../records.ts';
+import { logLevels } from '../records.ts';
 import type { TailStreams } from '../tail/streams.ts';
-import { type LogFilter, logTest } from './log-filter.ts';
-import type { PageQuery, Position } from './logs.ts';
-import { invalid, QueryString, stepOf } from './query-string.ts';
+import { type LogFilter, logPredicateOf } from './log-filter.ts';
+import type { PageCursor, PageQuery } from './logs.ts';
+import { chartStepOf, invalidQueryError, QueryString } from './query-string.ts';
 import { aggregations, type SeriesQuery } from './series-query.ts';
-import type { Queries, QueryName, QueryThread } from './thread.ts';
+import type { QueryHandlers, QueryName, QueryThread } from './thread.ts';
 import type { TraceQuery } from './traces.ts';
 
 export interface QueryOptions {
@@ -27,11 +27,14 @@ const traceFilter = ['name', 'field', 'durationMinMs', 'durationMaxMs', 'error',
 const seriesOptions = ['stepMs', 'field', 'by', 'quantile', 'combine'];
 
 type PathParams = Record<'id' | 'name', string>;
-type Query<Name extends QueryName> = Parameters<Queries[Name]>[1];
-type Result<Name extends QueryName> = ReturnType<Queries[Name]>;
+type Query<Name extends QueryName> = Parameters<QueryHandlers[Name]>[1];
+type Result<Name extends QueryName> = ReturnType<QueryHandlers[Name]>;
 
 /** Registers the query API that the console uses. docs/reference/collector.md describes it. */
-export function addQueries(app: FastifyInstance, { reader, tails, clock, requireKey }: QueryOptions): void {
+export function addQueryRoutes(
+  app: FastifyInstance,
+  { reader, tails, clock, requireKey }: QueryOptions,
+): void {
   const run = <Name extends QueryName>(name: Name, query: Query<Name>): Promise<Result<Name>> => {
     if (reader.waiting >= limits.queriesWaitingMax) throw queueFullError('too many queries wait');
     return reader.request({ name, query });
@@ -105,7 +108,7 @@ function seriesQueryOf(query: QueryString, name: string): SeriesQuery {
   return {
     name,
     ...query.range,
-    stepMs: stepOf(query),
+    stepMs: chartStepOf(query),
     ...query.selection,
     by: query.list('by'),
     quantiles: quantilesIn(query.list('quantile')),
@@ -120,26 +123,26 @@ function filterOf(query: QueryString): LogFilter {
     text: query.text('text'),
     trace: trace === '' ? '' : traceIdIn(trace),
     ...query.selection,
-    levels: query.choices('level', levels),
+    levels: query.choices('level', logLevels),
   };
-  logTest(filter);
+  logPredicateOf(filter);
   return filter;
 }
 
 function traceIdIn(text: string): string {
   if (/^[\da-f]{32}$/i.test(text)) return text.toLowerCase();
-  throw invalid(`A trace id has 32 hex digits: ${JSON.stringify(text.slice(0, 80))} is none.`);
+  throw invalidQueryError(`A trace id has 32 hex digits: ${JSON.stringify(text.slice(0, 80))} is none.`);
 }
 
-function positionText(position: Position | undefined): string | undefined {
+function positionText(position: PageCursor | undefined): string | undefined {
   return position === undefined ? undefined : `${position.sliceMs}.${position.id}`;
 }
 
-function positionIn(text: string): Position | undefined {
+function positionIn(text: string): PageCursor | undefined {
   if (text === '') return undefined;
   const [, sliceMs, id] = /^(\d{13})\.(\d{1,16})$/.exec(text) ?? [];
   if (id !== undefined) return { sliceMs: Number(sliceMs), id: Number(id) };
-  throw invalid('after must be the value of next from the previous page.');
+  throw invalidQueryError('after must be the value of next from the previous page.');
 }
 
 function quantilesIn(given: readonly string[]): readonly number[] {
@@ -147,6 +150,6 @@ function quantilesIn(given: readonly string[]): readonly number[] {
   return given.slice(0, 10).map((text) => {
     const share = Number(text);
     if (share > 0 && share < 1) return share;
-    throw invalid(`quantile is a share such as 0.99, not ${JSON.stringify(text.slice(0, 80))}.`);
+    throw invalidQueryError(`quantile is a share such as 0.99, not ${JSON.stringify(text.slice(0, 80))}.`);
   });
 }

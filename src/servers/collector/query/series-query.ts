@@ -1,6 +1,6 @@
-import type { Selection, TimeRange } from './query-string.ts';
+import type { SourceSelection, TimeRange } from './query-string.ts';
 
-export interface SeriesQuery extends Selection, TimeRange {
+export interface SeriesQuery extends SourceSelection, TimeRange {
   readonly name: string;
   readonly stepMs: number;
   /** `service`, `instance`, or an attribute of the points or of their resource. */

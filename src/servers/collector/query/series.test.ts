@@ -1,7 +1,13 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { AggregationTemporality, type MetricSchema } from '../gen/otlp_pb.js';
-import { attributes, metrics, nanoseconds, shop, type TestAttributes } from '../testing/messages.ts';
+import {
+  metricsRequest,
+  nanoseconds,
+  otlpAttributes,
+  shopResource,
+  type TestAttributes,
+} from '../testing/messages.ts';
 import { StoreUnderTest } from '../testing/store.ts';
 import { findSeries, type SeriesResult } from './series.ts';
 import type { SeriesQuery } from './series-query.ts';
@@ -29,7 +35,7 @@ function counter(
   const point = {
     timeUnixNano: at(seconds),
     startTimeUnixNano: at(since),
-    attributes: attributes(fields),
+    attributes: otlpAttributes(fields),
     value: { case: 'asInt' as const, value: BigInt(value) },
   };
   const aggregationTemporality = delta ? DELTA : CUMULATIVE;
@@ -54,7 +60,7 @@ function ask(query: Partial<SeriesQuery> = {}): SeriesResult {
 }
 
 function take(...some: readonly Metric[]): void {
-  expect(store.take('metrics', metrics(some), nowMs)).toBe('');
+  expect(store.take('metrics', metricsRequest(some), nowMs)).toBe('');
 }
 
 it('computes the rate of a counter across a process restart', () => {
@@ -72,9 +78,9 @@ it('computes the rate of a counter across a process restart', () => {
 
 it('shows a step once all live series have reported it, and ignores ended series', () => {
   const from = (instance: string, ...seconds: readonly number[]): void => {
-    const who = { ...shop, 'service.instance.id': instance };
+    const who = { ...shopResource, 'service.instance.id': instance };
     const points = seconds.map((second) => counter(second, second * 10));
-    store.take('metrics', metrics(points, who), nowMs);
+    store.take('metrics', metricsRequest(points, who), nowMs);
   };
   from('a', 10, 20, 30, 40);
   from('b', 9, 19, 29);
@@ -105,12 +111,12 @@ it('computes per-second rates from delta points', () => {
 
 it('groups and filters series by attribute across files', () => {
   const route = (name: string) => ({ fields: { 'http.route': name } });
-  const second = { ...shop, 'service.instance.id': 'shop-2' };
+  const second = { ...shopResource, 'service.instance.id': 'shop-2' };
   for (const [hour, seconds] of [10, 20, 30].entries()) {
     const laterMs = nowMs + hour * 3_600_000;
     const some = [counter(seconds, seconds * 10, route('/a')), counter(seconds, seconds * 20, route('/b'))];
-    store.take('metrics', metrics(some), laterMs);
-    store.take('metrics', metrics(some, second), laterMs);
+    store.take('metrics', metricsRequest(some), laterMs);
+    store.take('metrics', metricsRequest(some, second), laterMs);
   }
   const rates = (query: Partial<SeriesQuery>) =>
     ask(query).groups.map(({ by, measures }) => [Object.values(by).join(), measures.rate?.[1]]);
@@ -181,7 +187,7 @@ it('a gauge holds its value until the next one is overdue', () => {
   take(gauge(1, 5), gauge(11, 7));
   store.take(
     'metrics',
-    metrics([gauge(1, 1), gauge(11, 1)], { ...shop, 'service.instance.id': 'b' }),
+    metricsRequest([gauge(1, 1), gauge(11, 1)], { ...shopResource, 'service.instance.id': 'b' }),
     nowMs,
   );
   const value = (combine: SeriesQuery['combine']) =>

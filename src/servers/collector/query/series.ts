@@ -1,12 +1,12 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { type Distribution, subtract } from '../core/distribution.ts';
-import { type CounterIncrease, counterIncreasesOf, type Reading } from '../core/growth.ts';
+import { type Distribution, subtractDistribution } from '../core/distribution.ts';
+import { type CounterIncrease, counterIncreasesOf, type SeriesReading } from '../core/growth.ts';
 import { TimeSteps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
 import type { StoredBucket } from '../otlp/buckets.ts';
-import { type Fields, textOf } from '../otlp/values.ts';
-import type { Series, SeriesKind, TelemetrySource } from '../records.ts';
-import type { Archive, ReadableSlice } from './archive.ts';
+import { attributeTextOf, type JsonAttributes } from '../otlp/values.ts';
+import type { MetricSeries, SeriesKind, TelemetrySource } from '../records.ts';
+import type { TelemetryArchive, TelemetryFileReader } from './archive.ts';
 import { type GroupResult, SeriesGroup } from './group.ts';
 import type { SeriesQuery } from './series-query.ts';
 
@@ -23,15 +23,16 @@ export interface SeriesResult {
   readonly isCut: boolean;
 }
 
-type SeriesRow = Pick<Series, 'kind' | 'unit' | 'fields'> & Record<'id' | 'source' | 'is_delta', number>;
+type SeriesRow = Pick<MetricSeries, 'kind' | 'unit' | 'fields'> &
+  Record<'id' | 'source' | 'is_delta', number>;
 
-interface Line extends Pick<Series, 'kind' | 'unit' | 'isDelta'> {
+interface Line extends Pick<MetricSeries, 'kind' | 'unit' | 'isDelta'> {
   readonly values: readonly string[];
-  readonly readings: Reading<Distribution>[];
+  readonly readings: SeriesReading<Distribution>[];
 }
 
 /** A metric over time: one line for each group of its series. */
-export function findSeries(archive: Archive, query: SeriesQuery): SeriesResult {
+export function findSeries(archive: TelemetryArchive, query: SeriesQuery): SeriesResult {
   const steps = new TimeSteps(query.fromMs, query.toMs, query.stepMs);
   const lines = new Map<string, Line>();
 
@@ -84,13 +85,14 @@ export function findSeries(archive: Archive, query: SeriesQuery): SeriesResult {
 }
 
 function growthIn({ isDelta, readings }: Line, steps: TimeSteps): Iterable<CounterIncrease<Distribution>> {
-  if (!isDelta) return counterIncreasesOf(readings, steps.startMs - limits.pointGapMs, subtract);
+  if (!isDelta)
+    return counterIncreasesOf(readings, steps.startMs - limits.pointGapMs, subtractDistribution);
   return readings.map(({ startMs, timeMs, value }) => ({ fromMs: startMs || timeMs, toMs: timeMs, value }));
 }
 
 /** Returns the matching series of a slice, keyed by an identity that is stable across slices. */
 function linesIn(
-  slice: ReadableSlice,
+  slice: TelemetryFileReader,
   query: SeriesQuery,
   steps: TimeSteps,
   counted: (points: number) => void,
@@ -102,7 +104,7 @@ function linesIn(
     const isDelta = row.is_delta === 1;
     if (sources !== undefined && !sources.includes(row.source)) continue;
     const source = slice.source(row.source);
-    const fields = JSON.parse(row.fields) as Fields;
+    const fields = JSON.parse(row.fields) as JsonAttributes;
     const named = valuesOf(source, fields);
     if (!query.fields.every(([name, value]) => named(name) === value)) continue;
     const readings = readingsOf(slice, row.id, isDelta, steps);
@@ -117,15 +119,15 @@ function linesIn(
 /** Looks a name up in the series' attributes, then in its resource's. A missing value is empty. */
 function valuesOf(
   { service, instance, resource }: TelemetrySource,
-  fields: Fields,
+  fields: JsonAttributes,
 ): (name: string) => string {
-  let more: Fields | undefined;
+  let more: JsonAttributes | undefined;
   return (name) => {
     if (name === 'service') return service;
     if (name === 'instance') return instance;
-    if (Object.hasOwn(fields, name)) return textOf(fields[name] ?? null);
-    more ??= JSON.parse(resource) as Fields;
-    return Object.hasOwn(more, name) ? textOf(more[name] ?? null) : '';
+    if (Object.hasOwn(fields, name)) return attributeTextOf(fields[name] ?? null);
+    more ??= JSON.parse(resource) as JsonAttributes;
+    return Object.hasOwn(more, name) ? attributeTextOf(more[name] ?? null) : '';
   };
 }
 
@@ -134,11 +136,11 @@ function valuesOf(
  * Cumulative points are thinned to the last one for each quarter step and start time.
  */
 function readingsOf(
-  slice: ReadableSlice,
+  slice: TelemetryFileReader,
   series: number,
   isDelta: boolean,
   { startMs, endMs, stepMs }: TimeSteps,
-): Reading<Distribution>[] {
+): SeriesReading<Distribution>[] {
   const gapMs = limits.pointGapMs;
   const range = [series, series, startMs - gapMs, startMs, startMs, series, endMs, endMs + gapMs, endMs];
   // Quarter steps are aligned with steps, so that none also contains the preceding point.

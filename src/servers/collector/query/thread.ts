@@ -1,5 +1,5 @@
-import type { Thread } from '../thread.ts';
-import type { Archive } from './archive.ts';
+import type { WorkerThreadClient } from '../thread.ts';
+import type { TelemetryArchive } from './archive.ts';
 import { findInstances, findMetrics } from './known.ts';
 import { countLogs } from './log-counts.ts';
 import { findLogs } from './logs.ts';
@@ -8,7 +8,7 @@ import { findTrace, findTraces } from './traces.ts';
 import { findUnshipped } from './unshipped.ts';
 
 /** The queries that the reader thread runs. */
-export const queries = {
+export const queryHandlers = {
   logs: findLogs,
   logCounts: countLogs,
   traces: findTraces,
@@ -18,11 +18,11 @@ export const queries = {
   instances: findInstances,
   unshipped: findUnshipped,
   /** Closes removed slices. */
-  refresh: (archive: Archive) => void archive.refresh(),
+  refresh: (archive: TelemetryArchive) => void archive.refresh(),
 } as const;
 
-export type Queries = typeof queries;
-export type QueryName = keyof Queries;
+export type QueryHandlers = typeof queryHandlers;
+export type QueryName = keyof QueryHandlers;
 
 export interface QueryRequest {
   readonly name: QueryName;
@@ -35,4 +35,4 @@ export interface QueryNotice {
   readonly error: string;
 }
 
-export type QueryThread = Thread<QueryRequest, QueryNotice>;
+export type QueryThread = WorkerThreadClient<QueryRequest, QueryNotice>;

@@ -1,13 +1,13 @@
 import { limits } from '../limits.ts';
-import { type Fields, textOf } from '../otlp/values.ts';
+import { attributeTextOf, type JsonAttributes } from '../otlp/values.ts';
 import { spanKinds } from '../records.ts';
-import { idParts, lowestId } from '../store/record-id.ts';
-import type { Archive, ReadableSlice, Row } from './archive.ts';
-import { hex, type PageQuery, type Position } from './logs.ts';
+import { lowestId, recordIdLayout } from '../store/record-id.ts';
+import type { SqliteRow, TelemetryArchive, TelemetryFileReader } from './archive.ts';
+import { idToHex, type PageCursor, type PageQuery } from './logs.ts';
 import { originCondition } from './origins.ts';
-import type { Selection } from './query-string.ts';
+import type { SourceSelection } from './query-string.ts';
 
-export interface TraceQuery extends Selection, PageQuery {
+export interface TraceQuery extends SourceSelection, PageQuery {
   /** A case-insensitive substring of a span's name. */
   readonly name: string;
   readonly durationMinMs: number;
@@ -23,7 +23,7 @@ export interface TraceQuery extends Selection, PageQuery {
 export interface TracePage {
   readonly traces: readonly TraceSummary[];
   /** The span with which the next page begins; undefined when there are no more. */
-  readonly next: Position | undefined;
+  readonly next: PageCursor | undefined;
 }
 
 export interface TraceSummary {
@@ -52,7 +52,7 @@ export interface FoundSpan {
   readonly durationMs: number;
   readonly isError: boolean;
   readonly statusText?: string | undefined;
-  readonly fields: Fields;
+  readonly fields: JsonAttributes;
   readonly events?: unknown;
   readonly links?: unknown;
 }
@@ -63,15 +63,15 @@ const having = (condition: string): string =>
   `SELECT 1 FROM (SELECT id, parent, kind FROM spans WHERE trace = ? LIMIT ${limits.spansPerTraceMax})
     WHERE ${condition} LIMIT 1`;
 const served = having(`kind IN (${servedKinds.join()})`);
-const isError = `id % ${idParts.marks} = 1`;
+const isError = `id % ${recordIdLayout.marks} = 1`;
 const failedAsAWhole = having(`parent IS NULL AND ${isError}`);
 
 /**
  * Returns the latest traces with a span that matches every filter. One with several may be on several pages.
  */
-export function findTraces(archive: Archive, query: TraceQuery): TracePage {
+export function findTraces(archive: TelemetryArchive, query: TraceQuery): TracePage {
   const found = new Set<string>();
-  let next: Position | undefined;
+  let next: PageCursor | undefined;
   for (const some of archive.query((slice) => tracesIn(slice, query))) {
     for (const [traceId, position] of some) {
       if (found.size < query.limit) found.add(traceId);
@@ -87,11 +87,14 @@ export function findTraces(archive: Archive, query: TraceQuery): TracePage {
 }
 
 /** Returns a trace's spans by start time, without duplicates. `traceId` has 32 hex digits. */
-export function findTrace(archive: Archive, traceId: string): FoundSpan[] {
+export function findTrace(archive: TelemetryArchive, traceId: string): FoundSpan[] {
   return spansOf(archive, Buffer.from(traceId, 'hex'), '*');
 }
 
-function tracesIn(slice: ReadableSlice, query: TraceQuery): [traceId: string, position: Position][] {
+function tracesIn(
+  slice: TelemetryFileReader,
+  query: TraceQuery,
+): [traceId: string, position: PageCursor][] {
   const { after } = query;
   if (after !== undefined && slice.startMs > after.sliceMs) return [];
   const end = after?.sliceMs === slice.startMs ? after.id + 1 : Number.MAX_SAFE_INTEGER;
@@ -107,7 +110,7 @@ function tracesIn(slice: ReadableSlice, query: TraceQuery): [traceId: string, po
     ...[lowestId(query.fromMs, slice.epochMs), Math.min(lowestId(query.toMs, slice.epochMs), end)],
     ...[query.durationMinMs * 1_000, query.durationMaxMs * 1_000, query.name],
   );
-  const found = new Map<string, Position>();
+  const found = new Map<string, PageCursor>();
   // Each trace is checked once, however many spans it has.
   const excluded = new Set<string>();
   for (const { id: rowId, trace, fields: json } of rows) {
@@ -128,9 +131,9 @@ function tracesIn(slice: ReadableSlice, query: TraceQuery): [traceId: string, po
 
 function hasFields(json: string, wanted: TraceQuery['fields']): boolean {
   if (wanted.length === 0) return true;
-  const fields = JSON.parse(json) as Fields;
+  const fields = JSON.parse(json) as JsonAttributes;
   return wanted.every(
-    ([name, value]) => Object.hasOwn(fields, name) && textOf(fields[name] ?? null) === value,
+    ([name, value]) => Object.hasOwn(fields, name) && attributeTextOf(fields[name] ?? null) === value,
   );
 }
 
@@ -138,11 +141,15 @@ function hasFields(json: string, wanted: TraceQuery['fields']): boolean {
 const outline = `id, span, parent, name, kind, start_us, duration_us,
   '' AS status, '{}' AS fields, '{}' AS events`;
 
-function spansOf(archive: Archive, traceId: Uint8Array, columns: '*' | typeof outline): FoundSpan[] {
+function spansOf(
+  archive: TelemetryArchive,
+  traceId: Uint8Array,
+  columns: '*' | typeof outline,
+): FoundSpan[] {
   const spans = new Map<string, FoundSpan>();
   const sql = `SELECT ${columns} FROM spans WHERE trace = ? LIMIT ${limits.spansPerTraceMax}`;
   let chars = 0;
-  const spansIn = (slice: ReadableSlice): FoundSpan[] => {
+  const spansIn = (slice: TelemetryFileReader): FoundSpan[] => {
     const found: FoundSpan[] = [];
     for (const row of slice.each(sql, traceId)) {
       for (const text of [row.name, row.status, row.fields, row.events]) chars += String(text).length;
@@ -157,11 +164,11 @@ function spansOf(archive: Archive, traceId: Uint8Array, columns: '*' | typeof ou
   return [...spans.values()].toSorted((a, b) => a.startMs - b.startMs);
 }
 
-function spanOf(row: Row, slice: ReadableSlice): FoundSpan {
+function spanOf(row: SqliteRow, slice: TelemetryFileReader): FoundSpan {
   const { service, instance, mark } = slice.originOf(Number(row.id));
   return {
-    spanId: hex(row.span) ?? '',
-    parentId: hex(row.parent),
+    spanId: idToHex(row.span) ?? '',
+    parentId: idToHex(row.parent),
     service,
     instance,
     name: String(row.name),

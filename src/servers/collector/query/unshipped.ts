@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { limits } from '../limits.ts';
 import { ecsDocument, type LogDocument } from '../shipping/document.ts';
-import type { Archive, ReadableSlice, Row } from './archive.ts';
-import { recordOf } from './logs.ts';
+import type { SqliteRow, TelemetryArchive, TelemetryFileReader } from './archive.ts';
+import { logFromRow } from './logs.ts';
 
 /** The last shipped record of each slice, by the slice's start. `seq` is the order of arrival. */
 export type ShippingCursor = Readonly<Record<string, readonly [seq: number, id: number]>>;
@@ -15,20 +15,21 @@ export interface UnshippedLogs {
 }
 
 /** Returns the next records after the cursor, from the oldest slice that has any. */
-export function findUnshipped(archive: Archive, given: ShippingCursor): UnshippedLogs {
+export function findUnshipped(archive: TelemetryArchive, given: ShippingCursor): UnshippedLogs {
   const starts = archive.refresh().map(String);
   const cursor = Object.fromEntries(Object.entries(given).filter(([start]) => starts.includes(start)));
-  const after = (slice: ReadableSlice, count: number) => rowsAfter(slice, cursor[slice.startMs], count);
+  const after = (slice: TelemetryFileReader, count: number) =>
+    rowsAfter(slice, cursor[slice.startMs], count);
   const behind = [
     ...archive.query((slice) => ([...after(slice, 1)].length > 0 ? [slice.startMs] : [])),
   ].flat();
   const documents: LogDocument[] = [];
   let isFull = false;
-  const read = (slice: ReadableSlice): void => {
+  const read = (slice: TelemetryFileReader): void => {
     if (slice.startMs !== behind.at(-1)) return;
     let chars = 0;
     for (const row of after(slice, limits.shippedRecordsMax)) {
-      const record = recordOf(row, slice);
+      const record = logFromRow(row, slice);
       const name = JSON.stringify([slice.startMs, row.id, record.service, record.instance]);
       documents.push(ecsDocument(hash('sha256', name, 'base64url').slice(0, 22), record));
       cursor[slice.startMs] = [Number(row.seq), Number(row.id)];
@@ -42,10 +43,10 @@ export function findUnshipped(archive: Archive, given: ShippingCursor): Unshippe
 }
 
 function rowsAfter(
-  slice: ReadableSlice,
+  slice: TelemetryFileReader,
   last: ShippingCursor[string] | undefined,
   count: number,
-): Iterable<Row> {
+): Iterable<SqliteRow> {
   const hasOrder = slice.all("SELECT 1 FROM sqlite_schema WHERE name = 'log_order'").length > 0;
   // A slice of an earlier release has no order of arrival, and its ids serve as one.
   const order = hasOrder ? 'log_order' : '(SELECT id AS seq, id FROM logs)';

@@ -2,7 +2,7 @@ import { DatabaseSync } from 'node:sqlite';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { fullTextQueryOf, matches, termsOf } from './words.ts';
+import { fullTextQueryOf, matchesSearchTerms, parseSearchTerms } from './words.ts';
 
 /** Returns whether the search matches, and checks that the full-text index and the live tail agree. */
 function found(search: string, text: string): boolean {
@@ -10,11 +10,11 @@ function found(search: string, text: string): boolean {
   try {
     database.exec("CREATE VIRTUAL TABLE t USING fts5 (text, tokenize = 'unicode61 remove_diacritics 2')");
     database.prepare('INSERT INTO t VALUES (?)').run(text);
-    const terms = termsOf(search);
+    const terms = parseSearchTerms(search);
     const match = fullTextQueryOf(terms);
     const inIndex =
       match === undefined || database.prepare('SELECT 1 FROM t WHERE t MATCH ?').get(match) !== undefined;
-    expect(matches(terms, [text]), `${search} in ${text}`).toBe(inIndex);
+    expect(matchesSearchTerms(terms, [text]), `${search} in ${text}`).toBe(inIndex);
     return inIndex;
   } finally {
     database.close();
@@ -58,7 +58,7 @@ it('matches any search text the same way in the index and in the live tail', () 
 
 function isPossible(search: string): boolean {
   try {
-    termsOf(search);
+    parseSearchTerms(search);
     return true;
   } catch {
     return false;
@@ -66,11 +66,11 @@ function isPossible(search: string): boolean {
 }
 
 it('rejects a search that has only exclusions', () => {
-  expect(() => termsOf('-retry')).toThrow('The search needs at least one term without "-"');
+  expect(() => parseSearchTerms('-retry')).toThrow('The search needs at least one term without "-"');
 });
 
 it('accepts a search with the maximum number of terms, and rejects more', () => {
   const unwanted = (count: number): string => `a${' -b'.repeat(count)}`;
   expect(found(unwanted(limits.termsMax - 1), 'a c')).toBe(true);
-  expect(() => termsOf(unwanted(300))).toThrow('Look for 100 words at most');
+  expect(() => parseSearchTerms(unwanted(300))).toThrow('Look for 100 words at most');
 });

@@ -6,14 +6,14 @@ import { limits } from '../limits.ts';
  * order. Quotes make a phrase, a trailing `*` matches any suffix, and a leading `-` excludes. Case and
  * accents are ignored.
  */
-export interface Term {
+export interface SearchTerm {
   readonly text: string;
   readonly isPrefix: boolean;
   readonly isExcluded: boolean;
 }
 
 /** Throws `invalid_argument` if the search has only exclusions, or too many terms. */
-export function termsOf(text: string): Term[] {
+export function parseSearchTerms(text: string): SearchTerm[] {
   // SQLite would read no further than a NUL.
   const terms = [...text.replaceAll('\0', ' ').matchAll(/(-?)(?:"([^"]*)"?|([^\s"]+))(\*?)/g)].map(
     ([, minus, quoted, plain = '', star]) => ({
@@ -34,16 +34,17 @@ export function termsOf(text: string): Term[] {
 }
 
 /** The terms in the language of SQLite's full-text search; undefined when there are none. */
-export function fullTextQueryOf(terms: readonly Term[]): string | undefined {
+export function fullTextQueryOf(terms: readonly SearchTerm[]): string | undefined {
   if (terms.length === 0) return undefined;
-  const shown = (each: Term): string => `"${each.text.replaceAll('"', ' ')}"${each.isPrefix ? ' *' : ''}`;
+  const shown = (each: SearchTerm): string =>
+    `"${each.text.replaceAll('"', ' ')}"${each.isPrefix ? ' *' : ''}`;
   const wanted = terms.filter(({ isExcluded }) => !isExcluded).map(shown);
   const unwanted = terms.filter(({ isExcluded }) => isExcluded).map((each) => ` NOT ${shown(each)}`);
   return `(${wanted.join(' AND ')})${unwanted.join('')}`;
 }
 
 /** Whether the texts satisfy all terms, by the same rules as the full-text search. */
-export function matches(terms: readonly Term[], texts: readonly string[]): boolean {
+export function matchesSearchTerms(terms: readonly SearchTerm[], texts: readonly string[]): boolean {
   if (terms.length === 0) return true;
   const words = texts.map((text) => ` ${wordsIn(text).join(' ')} `);
   return terms.every(({ text, isPrefix, isExcluded }) => {

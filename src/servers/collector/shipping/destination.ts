@@ -5,21 +5,21 @@ import type { LogDocument } from './document.ts';
 import type { ShippingSettings } from './settings.ts';
 
 /** The outcome for one document. A `delayed` one is retried. */
-export type Outcome =
+export type ShippingOutcome =
   | { readonly kind: 'stored' }
   | { readonly kind: 'delayed' | 'rejected'; readonly why: string };
 
 /** Returns an outcome for each document, or rejects if the request as a whole failed. */
-export type Send = (documents: readonly LogDocument[]) => Promise<readonly Outcome[]>;
+export type SendDocuments = (documents: readonly LogDocument[]) => Promise<readonly ShippingOutcome[]>;
 
-export interface Reply {
+export interface DestinationResponse {
   readonly status: number;
   readonly text: string;
   readonly retryAfterMs: number | undefined;
 }
 
 /** HTTP requests to Elasticsearch or Logstash, with their credentials and certificate authority. */
-export class Destination {
+export class ShippingDestination {
   readonly #settings: ShippingSettings;
   readonly #agent: Agent;
 
@@ -32,7 +32,12 @@ export class Destination {
     });
   }
 
-  async request(method: string, path: string, body?: string, type = 'application/json'): Promise<Reply> {
+  async request(
+    method: string,
+    path: string,
+    body?: string,
+    type = 'application/json',
+  ): Promise<DestinationResponse> {
     const { url, authorization } = this.#settings;
     const response = await request(url + path, {
       method,
@@ -55,7 +60,7 @@ export class Destination {
 }
 
 /** Throws unless the reply is a success: `out_of_range` if the request was too large. */
-export function requireSuccess({ status, text, retryAfterMs }: Reply): void {
+export function requireSuccess({ status, text, retryAfterMs }: DestinationResponse): void {
   if (status >= 200 && status < 300) return;
   const hint = status === 401 || status === 403 ? ' Check the credentials.' : '';
   const message = `It responded with status ${status}: ${text.slice(0, 200)}${hint}`;
@@ -67,8 +72,8 @@ export function requireSuccess({ status, text, retryAfterMs }: Reply): void {
 }
 
 /** Logstash's HTTP input makes an event of each element of a JSON array, and responds once all are queued. */
-export const toLogstash =
-  (destination: Destination): Send =>
+export const logstashSender =
+  (destination: ShippingDestination): SendDocuments =>
   async (documents) => {
     requireSuccess(await destination.request('POST', '', JSON.stringify(documents)));
     return documents.map(() => ({ kind: 'stored' }));

@@ -1,7 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
-import { type Destination, type Outcome, requireSuccess, type Send } from './destination.ts';
+import {
+  requireSuccess,
+  type SendDocuments,
+  type ShippingDestination,
+  type ShippingOutcome,
+} from './destination.ts';
 import type { LogDocument } from './document.ts';
 
 const name = 'holdfast-logs';
@@ -11,7 +16,7 @@ interface BulkItem {
 }
 
 /** Sends to the bulk API of Elasticsearch or OpenSearch, once the template and the policy are there. */
-export function toElasticsearch(destination: Destination, log: Logger): Send {
+export function elasticsearchSender(destination: ShippingDestination, log: Logger): SendDocuments {
   let isPrepared = false;
   return async (documents) => {
     if (!isPrepared) await prepare(destination, log);
@@ -35,7 +40,7 @@ function bulkLines(document: LogDocument): string {
   return `${JSON.stringify(action)}\n${JSON.stringify(document)}\n`;
 }
 
-function outcomeOf({ create: { status, error } = { status: 500 } }: BulkItem): Outcome {
+function outcomeOf({ create: { status, error } = { status: 500 } }: BulkItem): ShippingOutcome {
   // 409 means that an earlier attempt has stored the document.
   if (status < 300 || status === 409) return { kind: 'stored' };
   const why = `${status} ${error?.type}: ${error?.reason?.slice(0, 200)}`;
@@ -48,7 +53,7 @@ const shipped = async (file: string) =>
   JSON.parse(await readFile(new URL(`../../../../deploy/elk/${file}`, import.meta.url), 'utf8'));
 
 /** Installs what is missing, and leaves an operator's own versions alone. */
-async function prepare(destination: Destination, log: Logger): Promise<void> {
+async function prepare(destination: ShippingDestination, log: Logger): Promise<void> {
   const install = async (path: string, body: object): Promise<boolean> => {
     let reply = await destination.request('GET', path);
     if (reply.status === 404) reply = await destination.request('PUT', path, JSON.stringify(body));

@@ -8,12 +8,17 @@ import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
 import type { QueryThread } from '../query/thread.ts';
 import type { ShippingCursor, UnshippedLogs } from '../query/unshipped.ts';
-import { Destination, type Outcome, type Send, toLogstash } from './destination.ts';
+import {
+  logstashSender,
+  type SendDocuments,
+  ShippingDestination,
+  type ShippingOutcome,
+} from './destination.ts';
 import type { LogDocument } from './document.ts';
-import { toElasticsearch } from './elasticsearch.ts';
+import { elasticsearchSender } from './elasticsearch.ts';
 import type { ShippingSettings } from './settings.ts';
 
-export interface ShipperParts {
+export interface ShipperDependencies {
   readonly folder: string;
   readonly reader: QueryThread;
   readonly host: Pick<Host, 'clock' | 'random'>;
@@ -31,16 +36,16 @@ const Saved = z.object({
  * the store keeps. The cursor is saved after the destination has accepted a batch. Records that are resent
  * after a crash have the same ids.
  */
-export class Shipper {
+export class LogShipper {
   readonly kind: ShippingSettings['kind'];
   /** Record counts since the process started. */
   readonly tally = { shipped: 0, rejected: 0 };
   /** The error that currently prevents shipping. */
   error: string | undefined;
   readonly #url: string;
-  readonly #parts: ShipperParts;
-  readonly #destination: Destination;
-  readonly #send: Send;
+  readonly #parts: ShipperDependencies;
+  readonly #destination: ShippingDestination;
+  readonly #send: SendDocuments;
   readonly #running: Promise<void>;
   /** When the shipper last had shipped all stored logs; at first, its start time. */
   #caughtUpMs: number;
@@ -49,13 +54,13 @@ export class Shipper {
   #isClosed = false;
   #wake = (): void => {};
 
-  constructor(settings: ShippingSettings, parts: ShipperParts) {
+  constructor(settings: ShippingSettings, parts: ShipperDependencies) {
     this.kind = settings.kind;
     this.#url = settings.url;
     this.#parts = parts;
     this.#caughtUpMs = parts.host.clock.wallMs();
-    this.#destination = new Destination(settings);
-    this.#send = (settings.kind === 'logstash' ? toLogstash : toElasticsearch)(
+    this.#destination = new ShippingDestination(settings);
+    this.#send = (settings.kind === 'logstash' ? logstashSender : elasticsearchSender)(
       this.#destination,
       parts.log,
     );
@@ -128,7 +133,7 @@ export class Shipper {
       const again: LogDocument[] = [];
       let delay: string | undefined;
       for (const [index, document] of left.entries()) {
-        const outcome = outcomes[index] as Outcome;
+        const outcome = outcomes[index] as ShippingOutcome;
         if (outcome.kind === 'stored') this.tally.shipped++;
         else if (outcome.kind === 'delayed') {
           again.push(document);
@@ -142,7 +147,7 @@ export class Shipper {
     }
   }
 
-  async #sendInParts(documents: readonly LogDocument[]): Promise<readonly Outcome[]> {
+  async #sendInParts(documents: readonly LogDocument[]): Promise<readonly ShippingOutcome[]> {
     try {
       return await this.#send(documents);
     } catch (error) {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { mayMount, SmallDisk } from '../../../application/service/testing/index.ts';
 import { countLogs } from '../query/log-counts.ts';
 import { findLogs } from '../query/logs.ts';
-import { logs } from '../testing/messages.ts';
+import { logsRequest } from '../testing/messages.ts';
 import { logQuery, StoreUnderTest } from '../testing/store.ts';
 
 const startMs = Date.UTC(2026, 1, 3, 12);
@@ -16,7 +16,7 @@ it.runIf(mayMount)('drops the oldest slices on a full disk, and fails if that is
   const take = (hour: number, count = 700): void => {
     const timeMs = startMs + hour * hourMs;
     const lines = Array.from({ length: count }, () => ({ timeMs, body: `${hour} ${text}` }));
-    store.take('logs', logs(lines), timeMs);
+    store.take('logs', logsRequest(lines), timeMs);
   };
   const latest = (): string | undefined =>
     findLogs(store.archive, logQuery({ limit: 1 })).records[0]?.body.split(' ')[0];
@@ -47,7 +47,7 @@ it.runIf(mayMount)('drops the oldest data when a single hour exceeds the disk', 
     for (let minute = 0; minute < 40; minute++) {
       const timeMs = startMs + minute * 60_000;
       const lines = Array.from({ length: 500 }, () => ({ timeMs, body: `${minute} ${text}` }));
-      store.take('logs', logs(lines), timeMs);
+      store.take('logs', logsRequest(lines), timeMs);
     }
     const why = store.events.map((event) => event.type === 'dropped' && event.why);
     expect(new Set(why)).toEqual(new Set(['full-disk']));

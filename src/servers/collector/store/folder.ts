@@ -9,7 +9,7 @@ export function makeFolder(folder: string): void {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
 }
 
-export function fileOf(folder: string, startMs: number): string {
+export function slicePathOf(folder: string, startMs: number): string {
   return path.join(folder, `${startMs}.sqlite`);
 }
 
@@ -20,8 +20,8 @@ export function listSliceStarts(folder: string): number[] {
 }
 
 /** Returns a slice's size on disk, including its journal. */
-export function bytesOf(folder: string, startMs: number): number {
-  const file = fileOf(folder, startMs);
+export function sliceBytesOf(folder: string, startMs: number): number {
+  const file = slicePathOf(folder, startMs);
   let bytes = 0;
   for (const each of [file, `${file}-wal`, `${file}-shm`]) {
     bytes += statSync(each, { throwIfNoEntry: false })?.size ?? 0;
@@ -40,7 +40,7 @@ export function freeDiskBytes(folder: string): number {
  * that remain are found at the next start.
  */
 export function removeSlice(folder: string, startMs: number): void {
-  const file = fileOf(folder, startMs);
+  const file = slicePathOf(folder, startMs);
   // The WAL index is not truncated, because readers have it memory-mapped.
   for (const each of [`${file}-wal`, file]) {
     if (existsSync(each)) truncateSync(each);

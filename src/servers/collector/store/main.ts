@@ -1,15 +1,15 @@
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { Budget } from '../otlp/budget.ts';
-import { decode, unpack } from '../otlp/decode.ts';
-import { type LogTest, logTest } from '../query/log-filter.ts';
-import { type Batch, countRecords } from '../records.ts';
-import type { Refusals } from '../refusals.ts';
-import { failureOf, type ThreadReply, type ThreadRequest } from '../thread.ts';
+import { ExpansionBudget } from '../otlp/budget.ts';
+import { decodeOtlpRequest, decompressBody } from '../otlp/decode.ts';
+import { type LogPredicate, logPredicateOf } from '../query/log-filter.ts';
+import { countRecords, type TelemetryBatch } from '../records.ts';
+import type { RejectionCounts } from '../refusals.ts';
+import { serializeError, type ThreadReply, type ThreadRequest } from '../thread.ts';
 import { tailBatchOf } from './tails.ts';
 import type { StoreNotice, StoreOptions, StoreRequest, StoreResult } from './thread.ts';
-import { Writer } from './writer.ts';
+import { TelemetryWriter } from './writer.ts';
 
 /**
  * The writer thread decodes requests and stores their records. Requests that queue up share one transaction,
@@ -20,13 +20,13 @@ const { nowMs: startMs, ...options } = workerData as StoreOptions;
 const reply = (message: ThreadReply): void => channel.postMessage(message);
 const notify = (notice: StoreNotice): void => channel.postMessage({ notice });
 
-const writer = new Writer(options, startMs, notify);
+const writer = new TelemetryWriter(options, startMs, notify);
 /** The filter of each live tail. */
-const tails = new Map<number, LogTest>();
+const tails = new Map<number, LogPredicate>();
 
 interface Taken {
   readonly id: number;
-  readonly batch: Batch;
+  readonly batch: TelemetryBatch;
 }
 
 channel.on('message', (first: ThreadRequest<StoreRequest> | 'end') => {
@@ -39,20 +39,20 @@ channel.on('message', (first: ThreadRequest<StoreRequest> | 'end') => {
     const { id, input } = next;
     if (input.kind === 'tail') {
       if (input.filter === undefined) tails.delete(input.tail);
-      else tails.set(input.tail, logTest(input.filter));
+      else tails.set(input.tail, logPredicateOf(input.filter));
       reply({ id, value: undefined });
     } else {
       nowMs = input.nowMs;
       try {
-        const body = unpack(input.raw);
-        const budget = new Budget();
+        const body = decompressBody(input.raw);
+        const budget = new ExpansionBudget();
         bytes += body.length;
-        const batch = decode(input.raw, body, nowMs, budget);
+        const batch = decodeOtlpRequest(input.raw, body, nowMs, budget);
         bytes += Math.max(0, budget.chars - body.length);
         records += countRecords(batch);
         taken.push({ id, batch: { ...batch, key: input.key } });
       } catch (error) {
-        reply({ id, failure: failureOf(error) });
+        reply({ id, failure: serializeError(error) });
       }
     }
     const hasRoom = bytes < limits.transactionBytesMax && records < limits.recordsMax;
@@ -67,16 +67,16 @@ channel.on('message', (first: ThreadRequest<StoreRequest> | 'end') => {
 
 function store(taken: readonly Taken[], nowMs: number): void {
   const batches = taken.map(({ batch }) => batch);
-  let refusals: Refusals[];
+  let refusals: RejectionCounts[];
   try {
     refusals = writer.write(batches, nowMs);
   } catch (error) {
-    const failure = failureOf(error);
+    const failure = serializeError(error);
     for (const { id } of taken) reply({ id, failure });
     return;
   }
   for (const [index, { id, batch }] of taken.entries()) {
-    reply({ id, value: outcomeOf(batch, refusals[index] as Refusals) });
+    reply({ id, value: outcomeOf(batch, refusals[index] as RejectionCounts) });
   }
   const logs = batches.flatMap((batch) => batch.logs);
   for (const [tail, isMatch] of tails) {
@@ -86,7 +86,7 @@ function store(taken: readonly Taken[], nowMs: number): void {
 }
 
 /** `beyond` counts the records that exceeded the store's limits. */
-function outcomeOf(batch: Batch, beyond: Refusals): StoreResult {
+function outcomeOf(batch: TelemetryBatch, beyond: RejectionCounts): StoreResult {
   const { refused } = batch;
   const stored = countRecords(batch) - beyond.total;
   for (const [reason, count] of beyond.counts) refused.add(reason, count);

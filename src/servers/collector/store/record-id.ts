@@ -7,7 +7,7 @@ import { limits } from '../limits.ts';
  *
  *     28 milliseconds since the slice's first possible time | 10 order within | 12 source | 3 mark
  */
-export const idParts = {
+export const recordIdLayout = {
   /** The number of ids per millisecond. `id / perMs` is the time. */
   perMs: 2 ** 25,
   /** The number of ids per sequence position. `id % perPlace` is the origin: source and mark. */
@@ -15,20 +15,20 @@ export const idParts = {
   marks: 8,
 } as const;
 
-const placesPerMs = idParts.perMs / idParts.perPlace;
+const placesPerMs = recordIdLayout.perMs / recordIdLayout.perPlace;
 
 /** Returns the time that a slice's ids count from. It allows `aheadMs` for a clock that is set back. */
-export function epochOf(startMs: number): number {
+export function idEpochOf(startMs: number): number {
   return startMs - limits.behindMs - limits.aheadMs;
 }
 
 export function timeOfId(id: number, epochMs: number): number {
-  return Math.floor(id / idParts.perMs) + epochMs;
+  return Math.floor(id / recordIdLayout.perMs) + epochMs;
 }
 
 /** The lowest id that a time can have. */
 export function lowestId(timeMs: number, epochMs: number): number {
-  return Math.max(0, timeMs - epochMs) * idParts.perMs;
+  return Math.max(0, timeMs - epochMs) * recordIdLayout.perMs;
 }
 
 /**
@@ -49,14 +49,14 @@ export class RecordIdAllocator {
   next(ms: number, origin: number): number {
     if (ms > this.#ms) this.#enter(ms);
     while (this.#place === placesPerMs) this.#enter(this.#ms + 1);
-    const id = this.#ms * idParts.perMs + this.#place * idParts.perPlace + origin;
+    const id = this.#ms * recordIdLayout.perMs + this.#place * recordIdLayout.perPlace + origin;
     this.#place += 1;
     return id;
   }
 
   #enter(ms: number): void {
     this.#ms = ms;
-    const latest = this.#latestBetween(ms * idParts.perMs, (ms + 1) * idParts.perMs);
-    this.#place = latest === null ? 0 : (Math.floor(latest / idParts.perPlace) % placesPerMs) + 1;
+    const latest = this.#latestBetween(ms * recordIdLayout.perMs, (ms + 1) * recordIdLayout.perMs);
+    this.#place = latest === null ? 0 : (Math.floor(latest / recordIdLayout.perPlace) % placesPerMs) + 1;
   }
 }

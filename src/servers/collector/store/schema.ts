@@ -6,7 +6,7 @@
 /** Kept in `user_version`. Files of another version are left alone until they are too old. */
 export const schemaVersion = 2;
 
-export const schema = `
+export const telemetrySchemaSql = `
   CREATE TABLE sources (
     id INTEGER PRIMARY KEY, service TEXT, instance TEXT, resource TEXT, first INTEGER, last INTEGER,
     UNIQUE (service, instance, resource)

@@ -2,16 +2,23 @@ import { hash } from 'node:crypto';
 import { closeSync, openSync } from 'node:fs';
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
 import { limits } from '../limits.ts';
-import type { Batch, LogRecord, PointRecord, Series, SpanRecord, TelemetrySource } from '../records.ts';
-import { type Reason, Refusals } from '../refusals.ts';
-import { bytesOf, fileOf } from './folder.ts';
-import { epochOf, idParts, RecordIdAllocator } from './record-id.ts';
-import { schema, schemaAdditions, schemaVersion } from './schema.ts';
+import type {
+  LogRecord,
+  MetricSeries,
+  PointRecord,
+  SpanRecord,
+  TelemetryBatch,
+  TelemetrySource,
+} from '../records.ts';
+import { RejectionCounts, type RejectionReason } from '../refusals.ts';
+import { sliceBytesOf, slicePathOf } from './folder.ts';
+import { idEpochOf, RecordIdAllocator, recordIdLayout } from './record-id.ts';
+import { schemaAdditions, schemaVersion, telemetrySchemaSql } from './schema.ts';
 
 type Statements = Readonly<Record<keyof typeof statements, StatementSync>>;
 
 /** The SQLite file that currently receives telemetry. */
-export class Slice {
+export class TelemetryFileWriter {
   readonly startMs: number;
   readonly #folder: string;
   readonly #epochMs: number;
@@ -21,7 +28,7 @@ export class Slice {
   readonly #sources = new Map<string, number>();
   readonly #series = new Map<string, number>();
   /** The most recently used source: a request has many records from few sources. */
-  #recent: { readonly source: TelemetrySource; readonly id: number | Reason } | undefined;
+  #recent: { readonly source: TelemetrySource; readonly id: number | RejectionReason } | undefined;
 
   /** The sources with records in the current transaction. */
   readonly #active = new Set<number>();
@@ -30,8 +37,8 @@ export class Slice {
   constructor(folder: string, startMs: number) {
     this.startMs = startMs;
     this.#folder = folder;
-    this.#epochMs = epochOf(startMs);
-    const file = fileOf(folder, startMs);
+    this.#epochMs = idEpochOf(startMs);
+    const file = slicePathOf(folder, startMs);
     closeSync(openSync(file, 'a', 0o600));
     this.#database = new DatabaseSync(file, { timeout: limits.busyMs });
     try {
@@ -46,7 +53,7 @@ export class Slice {
   }
 
   get bytes(): number {
-    return bytesOf(this.#folder, this.startMs);
+    return sliceBytesOf(this.#folder, this.startMs);
   }
 
   /**
@@ -54,7 +61,7 @@ export class Slice {
    * batch. A later kill of the process loses nothing. A power cut may lose the last seconds, but never the
    * file.
    */
-  write(batches: readonly Batch[], nowMs: number): Refusals[] {
+  write(batches: readonly TelemetryBatch[], nowMs: number): RejectionCounts[] {
     this.#database.exec('BEGIN IMMEDIATE');
     try {
       this.#active.clear();
@@ -82,17 +89,17 @@ export class Slice {
     database.exec('PRAGMA page_size = 8192; PRAGMA journal_mode = WAL;');
     database.exec('PRAGMA synchronous = NORMAL; PRAGMA cache_size = -32000;');
     const version = database.prepare('PRAGMA user_version').get()?.user_version;
-    if (version === 0) database.exec(`BEGIN; ${schema} COMMIT;`);
+    if (version === 0) database.exec(`BEGIN; ${telemetrySchemaSql} COMMIT;`);
     else if (version !== schemaVersion) throw new Error(`It has the version ${version}.`);
     const isCurrent = database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'log_order'").get();
     if (isCurrent === undefined) database.exec(`BEGIN; ${schemaAdditions} COMMIT;`);
   }
 
-  #insert(batches: readonly Batch[]): Refusals[] {
+  #insert(batches: readonly TelemetryBatch[]): RejectionCounts[] {
     const logs: [record: LogRecord, source: number][] = [];
     const spans: [record: SpanRecord, source: number][] = [];
     const refusals = batches.map((batch) => {
-      const refused = new Refusals();
+      const refused = new RejectionCounts();
       const isKeyed = batch.key !== undefined && batch.logs.length > 0;
       if (isKeyed && this.#statements.logRequest.run(batch.key).changes === 0) return refused;
       const place = <T extends { readonly source: TelemetrySource }>(
@@ -122,24 +129,24 @@ export class Slice {
     const counts = new Map<number, number>();
     const ids: number[] = [];
     for (const [{ timeMs, level, traceId, spanId, body, fields, words }, source] of logs) {
-      const origin = source * idParts.marks + level;
+      const origin = source * recordIdLayout.marks + level;
       const id = places.next(timeMs - this.#epochMs, origin);
       ids.push(id);
       log.run(id, traceId, spanId, body, fields);
       logText.run(id, body.slice(0, limits.searchableCharsMax), words);
-      const counted = Math.floor(timeMs / limits.countStepMs) * idParts.perPlace + origin;
+      const counted = Math.floor(timeMs / limits.countStepMs) * recordIdLayout.perPlace + origin;
       counts.set(counted, (counts.get(counted) ?? 0) + 1);
     }
     if (ids.length > 0) this.#statements.logOrder.run(JSON.stringify(ids));
     for (const [counted, count] of counts) {
-      logCount.run(Math.floor(counted / idParts.perPlace), counted % idParts.perPlace, count);
+      logCount.run(Math.floor(counted / recordIdLayout.perPlace), counted % recordIdLayout.perPlace, count);
     }
   }
 
   #insertSpans(spans: readonly (readonly [SpanRecord, number])[]): void {
     const places = this.#places('latestSpan');
     for (const [span, source] of spans) {
-      const origin = source * idParts.marks + Number(span.isError);
+      const origin = source * recordIdLayout.marks + Number(span.isError);
       const { traceId, spanId, parentId, name, kind, startUs, durationUs } = span;
       const { statusText, fields, events } = span;
       this.#statements.span.run(
@@ -149,7 +156,10 @@ export class Slice {
     }
   }
 
-  #insertPoint({ series, timeMs, startMs, value, count, buckets }: PointRecord, refused: Refusals): void {
+  #insertPoint(
+    { series, timeMs, startMs, value, count, buckets }: PointRecord,
+    refused: RejectionCounts,
+  ): void {
     const source = this.#idOfSource(series.source);
     const id = typeof source === 'string' ? source : this.#idOfSeries(series, source);
     if (typeof id === 'string') refused.add(id);
@@ -163,7 +173,7 @@ export class Slice {
     );
   }
 
-  #idOfSource(source: TelemetrySource): number | Reason {
+  #idOfSource(source: TelemetrySource): number | RejectionReason {
     if (this.#recent?.source !== source) {
       const { service, instance, resource } = source;
       const { source: add, knownSource: find } = this.#statements;
@@ -175,7 +185,10 @@ export class Slice {
     return id;
   }
 
-  #idOfSeries({ name, unit, kind, isDelta, fields }: Series, source: number): number | Reason {
+  #idOfSeries(
+    { name, unit, kind, isDelta, fields }: MetricSeries,
+    source: number,
+  ): number | RejectionReason {
     const values = [source, name, unit, kind, Number(isDelta), fields];
     const { series: add, knownSeries: find } = this.#statements;
     return idOf(this.#series, { add, find }, values, 'too-many-series');
@@ -187,8 +200,8 @@ function idOf(
   known: Map<string, number>,
   { add, find }: { readonly add: StatementSync; readonly find: StatementSync },
   values: readonly SQLInputValue[],
-  tooMany: Reason,
-): number | Reason {
+  tooMany: RejectionReason,
+): number | RejectionReason {
   const text = JSON.stringify(values);
   if (text.length > limits.recordCharsMax) return 'too-large';
   // Keys stay in memory for as long as the slice is open.

@@ -1,11 +1,11 @@
 import { limits } from '../limits.ts';
-import type { LogTest } from '../query/log-filter.ts';
-import { type FoundLog, hex } from '../query/logs.ts';
-import { type LogRecord, levels } from '../records.ts';
+import type { LogPredicate } from '../query/log-filter.ts';
+import { type FoundLog, idToHex } from '../query/logs.ts';
+import { type LogRecord, logLevels } from '../records.ts';
 import type { TailBatch } from './thread.ts';
 
 /** Returns the latest records that match a live tail's filter, in time order. */
-export function tailBatchOf(logs: readonly LogRecord[], isMatch: LogTest): TailBatch {
+export function tailBatchOf(logs: readonly LogRecord[], isMatch: LogPredicate): TailBatch {
   const matching = logs.filter(isMatch).toSorted((a, b) => a.timeMs - b.timeMs);
   const records = matching.slice(-limits.tailBurstMax).map(asFound);
   return { records, left: matching.length - records.length };
@@ -15,12 +15,12 @@ function asFound({ source, timeMs, level, body, traceId, spanId, fields }: LogRe
   const { service, instance } = source;
   return {
     timeMs,
-    level: levels[level] ?? 'unset',
+    level: logLevels[level] ?? 'unset',
     service,
     instance,
     body,
-    traceId: hex(traceId),
-    spanId: hex(spanId),
+    traceId: idToHex(traceId),
+    spanId: idToHex(spanId),
     fields: JSON.parse(fields),
   };
 }

@@ -1,8 +1,8 @@
 import type { RawRequest } from '../otlp/decode.ts';
 import type { LogFilter } from '../query/log-filter.ts';
 import type { FoundLog } from '../query/logs.ts';
-import type { Reason } from '../refusals.ts';
-import type { Thread } from '../thread.ts';
+import type { RejectionReason } from '../refusals.ts';
+import type { WorkerThreadClient } from '../thread.ts';
 import type { WriterEvent, WriterOptions } from './writer.ts';
 
 /** The options of the writer thread. */
@@ -24,7 +24,7 @@ export type StoreRequest =
 /** The outcome of a request, once its records are in the file. */
 export interface StoreResult {
   readonly stored: number;
-  readonly refused: readonly (readonly [Reason, number])[];
+  readonly refused: readonly (readonly [RejectionReason, number])[];
   /** One sentence; empty when nothing was refused. */
   readonly message: string;
 }
@@ -38,4 +38,4 @@ export interface TailBatch {
 
 export type StoreNotice = WriterEvent | ({ readonly type: 'tail'; readonly tail: number } & TailBatch);
 
-export type StoreThread = Thread<StoreRequest, StoreNotice>;
+export type StoreThread = WorkerThreadClient<StoreRequest, StoreNotice>;

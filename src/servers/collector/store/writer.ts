@@ -1,9 +1,9 @@
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { Batch } from '../records.ts';
-import type { Refusals } from '../refusals.ts';
-import { bytesOf, freeDiskBytes, listSliceStarts, makeFolder, removeSlice } from './folder.ts';
-import { Slice } from './slice.ts';
+import type { TelemetryBatch } from '../records.ts';
+import type { RejectionCounts } from '../refusals.ts';
+import { freeDiskBytes, listSliceStarts, makeFolder, removeSlice, sliceBytesOf } from './folder.ts';
+import { TelemetryFileWriter } from './slice.ts';
 import { sqliteFailure } from './sqlite-failure.ts';
 
 export interface WriterOptions {
@@ -24,13 +24,13 @@ export type WriterEvent =
 export type DropReason = 'age' | 'budget' | 'full-disk';
 
 /** Writes to the latest slice, rotates slices, and deletes the oldest. */
-export class Writer {
+export class TelemetryWriter {
   readonly #options: WriterOptions;
   readonly #observe: (event: WriterEvent) => void;
   /** Bytes of the slices that are not written to, the oldest first. */
   readonly #closed = new Map<number, number>();
   /** Undefined before the first write, and when the disk had no room for a new one. */
-  #slice: Slice | undefined;
+  #slice: TelemetryFileWriter | undefined;
   /** The slice has reached its limit of instances or series. */
   #isAtCardinalityLimit = false;
 
@@ -39,7 +39,7 @@ export class Writer {
     this.#observe = observe;
     const { folder } = options;
     makeFolder(folder);
-    for (const startMs of listSliceStarts(folder)) this.#closed.set(startMs, bytesOf(folder, startMs));
+    for (const startMs of listSliceStarts(folder)) this.#closed.set(startMs, sliceBytesOf(folder, startMs));
     this.#resume(nowMs);
     this.#dropOld(nowMs);
   }
@@ -48,7 +48,7 @@ export class Writer {
    * Stores all batches atomically. Returns, for each, what exceeded the slice's cardinality limits. Throws
    * `unavailable` if the disk write fails.
    */
-  write(batches: readonly Batch[], nowMs: number): Refusals[] {
+  write(batches: readonly TelemetryBatch[], nowMs: number): RejectionCounts[] {
     const slice = this.#slice;
     // This is checked before the retry loop, or on a full disk every attempt would start another slice.
     if (slice !== undefined && !this.#isWritable(slice.startMs, slice.bytes, nowMs)) this.close();
@@ -76,17 +76,17 @@ export class Writer {
     this.#slice = undefined;
     this.#isAtCardinalityLimit = false;
     slice.close();
-    this.#closed.set(slice.startMs, bytesOf(this.#options.folder, slice.startMs));
+    this.#closed.set(slice.startMs, sliceBytesOf(this.#options.folder, slice.startMs));
   }
 
   /** Returns the current slice, and creates one if there is none. */
-  #open(nowMs: number): Slice {
+  #open(nowMs: number): TelemetryFileWriter {
     if (this.#slice !== undefined) return this.#slice;
     const { folder } = this.#options;
     let startMs = nowMs;
     while (this.#closed.has(startMs)) startMs += 1;
     try {
-      this.#slice = new Slice(folder, startMs);
+      this.#slice = new TelemetryFileWriter(folder, startMs);
     } catch (error) {
       removeSlice(folder, startMs);
       throw error;
@@ -100,7 +100,7 @@ export class Writer {
     const [startMs, bytes = 0] = [...this.#closed].at(-1) ?? [];
     if (startMs === undefined || !this.#isWritable(startMs, bytes, nowMs)) return;
     try {
-      this.#slice = new Slice(this.#options.folder, startMs);
+      this.#slice = new TelemetryFileWriter(this.#options.folder, startMs);
       this.#closed.delete(startMs);
     } catch (error) {
       this.#observe({ type: 'damaged', startMs, error: describeError(error) });

@@ -1,5 +1,5 @@
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
-import type { Signal } from '../otlp/decode.ts';
+import type { OtlpSignal } from '../otlp/decode.ts';
 import { nanoseconds } from './messages.ts';
 
 type Bytes = Uint8Array | string;
@@ -14,7 +14,7 @@ const attribute = (field: number, value: Bytes, key = 'k') =>
 const jsonMetric = (data: string) => `{"resourceMetrics":[{"scopeMetrics":[{"metrics":[{${data}}]}]}]}`;
 
 /** Requests that compress to little and would expand to far more than a request may. A string is JSON. */
-export function expandingRequests(nowMs: number): readonly (readonly [string, Signal, () => Bytes])[] {
+export function expandingRequests(nowMs: number): readonly (readonly [string, OtlpSignal, () => Bytes])[] {
   const time = (field: number) =>
     new BinaryWriter().tag(field, WireType.Bit64).fixed64(nanoseconds(nowMs)).finish();
   const span = (...more: readonly Bytes[]) =>

@@ -22,37 +22,43 @@ export interface TestLogLine {
   readonly traceId?: string;
 }
 
-export const shop: TestAttributes = { 'service.name': 'shop', 'service.instance.id': 'shop-1' };
+export const shopResource: TestAttributes = { 'service.name': 'shop', 'service.instance.id': 'shop-1' };
 
-export function logs(lines: readonly TestLogLine[], who = shop): Uint8Array {
+export function logsRequest(lines: readonly TestLogLine[], who = shopResource): Uint8Array {
   const logRecords = lines.map(({ timeMs, body, severity = 9, fields = {}, traceId = '' }) => ({
     timeUnixNano: nanoseconds(timeMs),
     severityNumber: severity,
     body: { value: { case: 'stringValue' as const, value: body } },
-    attributes: attributes(fields),
+    attributes: otlpAttributes(fields),
     traceId: Buffer.from(traceId, 'hex'),
   }));
-  const resourceLogs = [{ resource: { attributes: attributes(who) }, scopeLogs: [{ logRecords }] }];
+  const resourceLogs = [{ resource: { attributes: otlpAttributes(who) }, scopeLogs: [{ logRecords }] }];
   return toBinary(ExportLogsServiceRequestSchema, create(ExportLogsServiceRequestSchema, { resourceLogs }));
 }
 
-export function traces(spans: readonly MessageInitShape<typeof SpanSchema>[], who = shop): Uint8Array {
+export function tracesRequest(
+  spans: readonly MessageInitShape<typeof SpanSchema>[],
+  who = shopResource,
+): Uint8Array {
   const resourceSpans = [
-    { resource: { attributes: attributes(who) }, scopeSpans: [{ spans: [...spans] }] },
+    { resource: { attributes: otlpAttributes(who) }, scopeSpans: [{ spans: [...spans] }] },
   ];
   const request = create(ExportTraceServiceRequestSchema, { resourceSpans });
   return toBinary(ExportTraceServiceRequestSchema, request);
 }
 
-export function metrics(some: readonly MessageInitShape<typeof MetricSchema>[], who = shop): Uint8Array {
+export function metricsRequest(
+  some: readonly MessageInitShape<typeof MetricSchema>[],
+  who = shopResource,
+): Uint8Array {
   const resourceMetrics = [
-    { resource: { attributes: attributes(who) }, scopeMetrics: [{ metrics: [...some] }] },
+    { resource: { attributes: otlpAttributes(who) }, scopeMetrics: [{ metrics: [...some] }] },
   ];
   const request = create(ExportMetricsServiceRequestSchema, { resourceMetrics });
   return toBinary(ExportMetricsServiceRequestSchema, request);
 }
 
-export function attributes(values: TestAttributes): MessageInitShape<typeof KeyValueSchema>[] {
+export function otlpAttributes(values: TestAttributes): MessageInitShape<typeof KeyValueSchema>[] {
   return Object.entries(values).map(([key, value]) => ({ key, value: { value: anyValue(value) } }));
 }
 

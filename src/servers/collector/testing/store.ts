@@ -1,24 +1,24 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { decode, type Signal } from '../otlp/decode.ts';
-import { Archive } from '../query/archive.ts';
+import { decodeOtlpRequest, type OtlpSignal } from '../otlp/decode.ts';
+import { TelemetryArchive } from '../query/archive.ts';
 import type { LogQuery } from '../query/logs.ts';
-import type { Batch } from '../records.ts';
-import { Writer, type WriterEvent, type WriterOptions } from '../store/writer.ts';
+import type { TelemetryBatch } from '../records.ts';
+import { TelemetryWriter, type WriterEvent, type WriterOptions } from '../store/writer.ts';
 
 /** A store in a folder of its own, written and read without threads. */
 export class StoreUnderTest {
   readonly folder: string;
   readonly events: WriterEvent[] = [];
   readonly damaged: number[] = [];
-  readonly archive: Archive;
+  readonly archive: TelemetryArchive;
   readonly #options: WriterOptions;
-  #writer: Writer | undefined;
+  #writer: TelemetryWriter | undefined;
 
   constructor(options: Partial<WriterOptions> = {}) {
     this.folder = options.folder ?? mkdtempSync(path.join(tmpdir(), 'holdfast-store-'));
-    this.archive = new Archive(this.folder, (startMs) => this.damaged.push(startMs));
+    this.archive = new TelemetryArchive(this.folder, (startMs) => this.damaged.push(startMs));
     this.#options = {
       folder: this.folder,
       bytesMax: 1024 ** 3,
@@ -28,14 +28,14 @@ export class StoreUnderTest {
   }
 
   /** Stores a request as if it arrived at `nowMs`. Returns the rejection message, if any. */
-  take(signal: Signal, body: Uint8Array, nowMs: number): string {
-    const batch = decode({ signal, isJson: false }, body, nowMs);
+  take(signal: OtlpSignal, body: Uint8Array, nowMs: number): string {
+    const batch = decodeOtlpRequest({ signal, isJson: false }, body, nowMs);
     const [beyond] = this.write([batch], nowMs);
     return batch.refused.message + (beyond?.message ?? '');
   }
 
-  write(batches: readonly Batch[], nowMs: number) {
-    this.#writer ??= new Writer(this.#options, nowMs, (event) => this.events.push(event));
+  write(batches: readonly TelemetryBatch[], nowMs: number) {
+    this.#writer ??= new TelemetryWriter(this.#options, nowMs, (event) => this.events.push(event));
     return this.#writer.write(batches, nowMs);
   }
 

@@ -1,44 +1,44 @@
-import type { Delta, Table, TableName, Tables } from '../wire.ts';
+import type { ConsoleTables, RowsByKey, TableName, TablesDelta } from '../wire.ts';
 
-export const noTables: Tables = { instances: {}, services: {}, edges: {}, marks: {} };
-const names = Object.keys(noTables) as readonly TableName[];
+export const emptyTables: ConsoleTables = { instances: {}, services: {}, edges: {}, marks: {} };
+const names = Object.keys(emptyTables) as readonly TableName[];
 
 /** Computes the delta between two states of the tables. */
-export function differenceOf(earlier: Tables, later: Tables, atMs: number): Delta {
-  const set: Partial<Record<TableName, Table<unknown>>> = {};
+export function deltaBetween(earlier: ConsoleTables, later: ConsoleTables, atMs: number): TablesDelta {
+  const set: Partial<Record<TableName, RowsByKey<unknown>>> = {};
   const gone: Partial<Record<TableName, string[]>> = {};
   for (const name of names) {
-    const [before, after]: Table<unknown>[] = [earlier[name], later[name]];
+    const [before, after]: RowsByKey<unknown>[] = [earlier[name], later[name]];
     const changed = Object.entries(after ?? {}).filter(([key, row]) => !isSame(row, before?.[key]));
     const lost = Object.keys(before ?? {}).filter((key) => after?.[key] === undefined);
     if (changed.length > 0) set[name] = Object.fromEntries(changed);
     if (lost.length > 0) gone[name] = lost;
   }
-  return { atMs, set, gone } as Delta;
+  return { atMs, set, gone } as TablesDelta;
 }
 
 /** Applies a delta. Unchanged rows keep their identity. */
-export function applied(tables: Tables, { set, gone }: Delta): Tables {
-  const next: Record<string, Table<unknown>> = { ...tables };
+export function applyDelta(tables: ConsoleTables, { set, gone }: TablesDelta): ConsoleTables {
+  const next: Record<string, RowsByKey<unknown>> = { ...tables };
   for (const name of new Set([...Object.keys(set), ...Object.keys(gone)]) as Set<TableName>) {
     const rows: Record<string, unknown> = { ...next[name], ...set[name] };
     for (const key of gone[name] ?? []) delete rows[key];
     next[name] = rows;
   }
-  return next as unknown as Tables;
+  return next as unknown as ConsoleTables;
 }
 
-export function isEmpty({ set, gone }: Delta): boolean {
+export function isEmptyDelta({ set, gone }: TablesDelta): boolean {
   return Object.keys(set).length === 0 && Object.keys(gone).length === 0;
 }
 
 /**
  * Whether an instance was added or removed, changed its state, or began or ceased to be avoided by a caller.
  */
-export const hasNewState = (earlier: Tables, later: Tables): boolean =>
+export const hasInstanceStateChanged = (earlier: ConsoleTables, later: ConsoleTables): boolean =>
   statesOf(earlier) !== statesOf(later);
 
-const statesOf = ({ instances }: Tables): string =>
+const statesOf = ({ instances }: ConsoleTables): string =>
   Object.values(instances)
     .map(({ instance, state, doubts }) => `${instance} ${state} ${doubts.length}`)
     .join();

@@ -1,27 +1,27 @@
 import { expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import type { InstanceRow, ServiceRow, Tables } from '../wire.ts';
-import { applied, noTables } from './difference.ts';
-import { History } from './history.ts';
+import type { ConsoleTables, InstanceRow, ServiceRow } from '../wire.ts';
+import { applyDelta, emptyTables } from './difference.ts';
+import { SnapshotHistory } from './history.ts';
 
-const tables = (state: string, cpu: number, perS: number): Tables => ({
-  ...noTables,
+const tables = (state: string, cpu: number, perS: number): ConsoleTables => ({
+  ...emptyTables,
   instances: { 'a-1': { instance: 'a-1', state, cpu, doubts: [] } as unknown as InstanceRow },
   services: { a: { service: 'a', perS } as ServiceRow },
 });
 
 /** Returns all states that a replay of the history goes through. */
-function replayed(history: History): (readonly [number, Tables])[] {
+function replayed(history: SnapshotHistory): (readonly [number, ConsoleTables])[] {
   const past = history.past();
   if (past === undefined) return [];
-  const moments: (readonly [number, Tables])[] = [[past.atMs, past.tables]];
+  const moments: (readonly [number, ConsoleTables])[] = [[past.atMs, past.tables]];
   for (const delta of past.deltas)
-    moments.push([delta.atMs, applied(moments.at(-1)?.[1] ?? noTables, delta)]);
+    moments.push([delta.atMs, applyDelta(moments.at(-1)?.[1] ?? emptyTables, delta)]);
   return moments;
 }
 
 it('keeps all service metrics and state changes, but samples instance metrics', () => {
-  const history = new History();
+  const history = new SnapshotHistory();
   for (let second = 0; second < 12; second++)
     history.add(second * 1_000, tables(second === 7 ? 'starting' : 'ready', second, second));
   const moments = replayed(history);
@@ -33,7 +33,7 @@ it('keeps all service metrics and state changes, but samples instance metrics', 
 });
 
 it('drops history beyond the retention period, and keeps the state at the cutoff', () => {
-  const history = new History();
+  const history = new SnapshotHistory();
   const stepMs = 60_000;
   for (let atMs = 0; atMs <= 2 * limits.historyMs; atMs += stepMs)
     history.add(atMs, tables('ready', 0, atMs));
@@ -44,8 +44,8 @@ it('drops history beyond the retention period, and keeps the state at the cutoff
 });
 
 it('replays the removal of a row', () => {
-  const history = new History();
+  const history = new SnapshotHistory();
   history.add(0, tables('ready', 0, 1));
-  history.add(1_000, noTables);
-  expect(replayed(history).at(-1)?.[1]).toEqual(noTables);
+  history.add(1_000, emptyTables);
+  expect(replayed(history).at(-1)?.[1]).toEqual(emptyTables);
 });

@@ -1,31 +1,38 @@
 import { limits } from '../limits.ts';
-import type { Delta, RecentHistory, Tables } from '../wire.ts';
-import { applied, differenceOf, hasNewState, isEmpty, noTables } from './difference.ts';
+import type { ConsoleTables, RecentHistory, TablesDelta } from '../wire.ts';
+import {
+  applyDelta,
+  deltaBetween,
+  emptyTables,
+  hasInstanceStateChanged,
+  isEmptyDelta,
+} from './difference.ts';
 
 /**
  * The last minutes, as an initial state and its changes. Service metrics are kept at every poll, for charts.
  * Those of instances and calls are kept every few seconds, and at each change of an instance's state, so that
  * a replay shows every crash.
  */
-export class History {
-  #first: { readonly atMs: number; readonly tables: Tables } | undefined;
-  #last: Tables = noTables;
+export class SnapshotHistory {
+  #first: { readonly atMs: number; readonly tables: ConsoleTables } | undefined;
+  #last: ConsoleTables = emptyTables;
   #wholeAtMs = Number.NEGATIVE_INFINITY;
-  readonly #deltas: { readonly delta: Delta; readonly bytes: number }[] = [];
+  readonly #deltas: { readonly delta: TablesDelta; readonly bytes: number }[] = [];
   #bytes = 0;
 
-  add(atMs: number, tables: Tables): void {
+  add(atMs: number, tables: ConsoleTables): void {
     if (this.#first === undefined) {
       this.#first = { atMs, tables };
       this.#last = tables;
       return;
     }
-    const isWhole = atMs - this.#wholeAtMs >= limits.historyStepMs || hasNewState(this.#last, tables);
+    const isWhole =
+      atMs - this.#wholeAtMs >= limits.historyStepMs || hasInstanceStateChanged(this.#last, tables);
     if (isWhole) this.#wholeAtMs = atMs;
     const kept = isWhole ? tables : { ...this.#last, services: tables.services, marks: tables.marks };
-    const delta = differenceOf(this.#last, kept, atMs);
+    const delta = deltaBetween(this.#last, kept, atMs);
     this.#last = kept;
-    if (isEmpty(delta)) return;
+    if (isEmptyDelta(delta)) return;
     const bytes = JSON.stringify(delta).length;
     this.#deltas.push({ delta, bytes });
     this.#bytes += bytes;
@@ -44,7 +51,7 @@ export class History {
       if (oldest.delta.atMs >= untilMs && this.#bytes <= limits.historyBytesMax) return;
       this.#deltas.shift();
       this.#bytes -= oldest.bytes;
-      this.#first = { atMs: oldest.delta.atMs, tables: applied(this.#first.tables, oldest.delta) };
+      this.#first = { atMs: oldest.delta.atMs, tables: applyDelta(this.#first.tables, oldest.delta) };
     }
   }
 }

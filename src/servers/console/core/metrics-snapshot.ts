@@ -1,5 +1,9 @@
-import { type Bucket, type Distribution, subtract } from '../../collector/core/distribution.ts';
-import { parseSamples, type Sample } from './samples.ts';
+import {
+  type Distribution,
+  type HistogramBucket,
+  subtractDistribution,
+} from '../../collector/core/distribution.ts';
+import { type PrometheusSample, parseSamples } from './samples.ts';
 
 /** Request counts and their latency distribution, in seconds. */
 export interface RequestStats {
@@ -26,7 +30,7 @@ export interface MetricsSnapshot extends Counters {
 }
 
 /** An instance's activity between two snapshots. */
-export type Activity = Counters & { readonly forMs: number };
+export type InstanceActivity = Counters & { readonly forMs: number };
 
 const durationNames = [
   'http_server_request_duration_seconds',
@@ -91,7 +95,7 @@ class HistogramSum {
   readonly #cumulative = new Map<number, number>();
   #errors = 0;
 
-  add(name: string, { le, error_type: error }: Sample['labels'], value: number): void {
+  add(name: string, { le, error_type: error }: PrometheusSample['labels'], value: number): void {
     if (name.endsWith('_bucket')) {
       const upper = le === '+Inf' ? Number.POSITIVE_INFINITY : Number(le);
       addTo(this.#cumulative, upper, value);
@@ -108,12 +112,15 @@ class HistogramSum {
 
 function statsBetween(earlier: RequestStats | undefined, later: RequestStats): RequestStats | undefined {
   if (earlier === undefined) return later;
-  const durations = subtract(later.durations, earlier.durations);
+  const durations = subtractDistribution(later.durations, earlier.durations);
   return durations && { durations, errors: later.errors - earlier.errors };
 }
 
 /** Returns undefined if the counters were reset in between, since the interval is then unknown. */
-export function activityBetween(earlier: MetricsSnapshot, later: MetricsSnapshot): Activity | undefined {
+export function activityBetween(
+  earlier: MetricsSnapshot,
+  later: MetricsSnapshot,
+): InstanceActivity | undefined {
   const served = statsBetween(earlier, later);
   if (served === undefined || later.cpuS < earlier.cpuS || later.atMs <= earlier.atMs) return undefined;
   const calls = [...later.calls].flatMap(([service, each]) => {
@@ -138,7 +145,7 @@ function distributionOf(cumulative: ReadonlyMap<number, number>): Distribution {
   let below = 0;
   const buckets = [...cumulative]
     .toSorted(([a], [b]) => a - b)
-    .map(([upper, upTo]): Bucket => {
+    .map(([upper, upTo]): HistogramBucket => {
       const bucket = { lower, upper, count: upTo - below };
       lower = upper;
       below = upTo;

@@ -1,5 +1,5 @@
 /** One line of a `/metrics` response. */
-export interface Sample {
+export interface PrometheusSample {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly value: number;
@@ -13,7 +13,7 @@ const escapes: Readonly<Record<string, string>> = { n: '\n' };
  * Parses the samples whose names have one of the given prefixes, from Prometheus' text format, version 0.0.4.
  * Other lines are skipped.
  */
-export function* parseSamples(text: string, prefixes: readonly string[]): Generator<Sample> {
+export function* parseSamples(text: string, prefixes: readonly string[]): Generator<PrometheusSample> {
   for (let from = 0; from < text.length; ) {
     const end = text.indexOf('\n', from);
     const to = end < 0 ? text.length : end;

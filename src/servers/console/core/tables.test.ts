@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { EndpointState, UpstreamState } from '../../../network/calls/index.ts';
 import type { ProcessRow } from '../../../operations/control/index.ts';
-import type { Activity } from './metrics-snapshot.ts';
-import { type Scrape, tablesOf } from './tables.ts';
+import type { InstanceActivity } from './metrics-snapshot.ts';
+import { buildConsoleTables, type Scrape } from './tables.ts';
 
 const row = (instance: string, more: Partial<ProcessRow> = {}): ProcessRow => ({
   role: 'service',
@@ -51,7 +51,7 @@ const upstream = (service: string, instances: EndpointState[]): UpstreamState =>
 });
 
 /** Two seconds of activity: each service was called 40 times, took up to 50 ms, and failed four times. */
-function doneBy(services: readonly string[]): Activity {
+function doneBy(services: readonly string[]): InstanceActivity {
   const none = { durations: { count: 0, sum: 0, buckets: [] }, errors: 0 };
   const buckets = [{ lower: 0, upper: 0.05, count: 40 }];
   const calls = { durations: { count: 40, sum: 1, buckets }, errors: 4 };
@@ -76,7 +76,7 @@ it('shows why callers have ejected an instance, and when they probe it next', ()
     why: '5 failures in a row; the next probe goes in 4.2 s',
   });
   const looks = new Map([['a-1', look([upstream('b', [endpoint('b-1'), ejected])])]]);
-  const { instances, edges, services } = tablesOf([row('a-1'), row('b-1'), row('b-2')], looks, 0);
+  const { instances, edges, services } = buildConsoleTables([row('a-1'), row('b-1'), row('b-2')], looks, 0);
   expect(instances['b-1']).toMatchObject({ doubts: [], inFlight: 1, inFlightMax: 64, latencyMs: 5 });
   expect(instances['b-2']?.doubts).toEqual([
     { caller: 'a-1', use: 'ejected', breaker: 'open', why: '5 failures in a row', probeAtMs: 5_000 },
@@ -92,7 +92,7 @@ it('attributes calls to named instances to their service', () => {
   const looks = new Map([
     ['a-1', look([upstream('b-1', [endpoint('b-1')]), upstream('b-2', [endpoint('b-2')])])],
   ]);
-  const { edges } = tablesOf([row('a-1'), row('b-1'), row('b-2')], looks, 0);
+  const { edges } = buildConsoleTables([row('a-1'), row('b-1'), row('b-2')], looks, 0);
   expect(Object.keys(edges)).toEqual(['a>b']);
   expect(edges['a>b']?.perS).toBe(40);
 });
@@ -102,12 +102,18 @@ it.each([
   ['from its former process', look([], { pid: 2 }), row('a-1')],
   ['from before it was paused', look([]), row('a-1', { state: 'paused' })],
 ])('ignores a scrape that is %s', (_, seen, process) => {
-  expect(tablesOf([process], new Map([['a-1', seen]]), 1_000).instances['a-1']?.isSilent).toBe(true);
+  expect(buildConsoleTables([process], new Map([['a-1', seen]]), 1_000).instances['a-1']?.isSilent).toBe(
+    true,
+  );
 });
 
 it('keeps the edges of a caller that is restarting', () => {
   const looks = new Map([['a-1', look([upstream('b', [endpoint('b-1')])])]]);
-  const { edges } = tablesOf([row('a-1', { pid: null, state: 'starting' }), row('b-1')], looks, 0);
+  const { edges } = buildConsoleTables(
+    [row('a-1', { pid: null, state: 'starting' }), row('b-1')],
+    looks,
+    0,
+  );
   expect(edges['a>b']).toMatchObject({ perS: 0, retriesLeft: null });
 });
 
@@ -118,6 +124,6 @@ it('excludes requests to platform servers from the total', () => {
     const durations = { count: 20, sum: 1, buckets: [{ lower: 0, upper: 0.05, count: 20 }] };
     looks.set(name, look([], { done: { ...doneBy([]), durations } }));
   }
-  const { services } = tablesOf([row('a-1'), row('b-1'), registry], looks, 0);
+  const { services } = buildConsoleTables([row('a-1'), row('b-1'), registry], looks, 0);
   expect([services['*']?.perS, services.registry?.perS]).toEqual([10, 10]);
 });

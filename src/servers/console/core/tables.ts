@@ -3,8 +3,15 @@ import type { EndpointState, UpstreamState } from '../../../network/calls/index.
 import type { ProcessRow } from '../../../operations/control/index.ts';
 import { DistributionSum } from '../../collector/core/distribution.ts';
 import { limits } from '../limits.ts';
-import type { CallerWarning, EdgeRow, InstanceRow, ServiceRow, Tables, Traffic } from '../wire.ts';
-import type { Activity, MetricsSnapshot } from './metrics-snapshot.ts';
+import type {
+  CallerWarning,
+  ConsoleTables,
+  EdgeRow,
+  InstanceRow,
+  ServiceRow,
+  TrafficStats,
+} from '../wire.ts';
+import type { InstanceActivity, MetricsSnapshot } from './metrics-snapshot.ts';
 import { isPlatformServer, servicesOf } from './services.ts';
 
 /** The key of the row that totals all services, except the platform's own servers. */
@@ -18,27 +25,28 @@ export interface Scrape {
   /** Undefined where there are no metrics. */
   readonly snapshot: MetricsSnapshot | undefined;
   /** Undefined for the first scrape. */
-  readonly done: Activity | undefined;
+  readonly done: InstanceActivity | undefined;
   readonly upstreams: readonly UpstreamState[];
 }
 
 /** Distinguishes the successive processes of an instance. */
-export const processOf = ({ pid, incarnation }: ProcessRow): Scrape['pid'] => incarnation ?? pid;
+export const processIdentityOf = ({ pid, incarnation }: ProcessRow): Scrape['pid'] => incarnation ?? pid;
 
 /**
  * Builds the tables from the process list of `up`, each instance's metrics, and each caller's view of its
  * upstreams. Stale scrapes are ignored.
  */
-export function tablesOf(
+export function buildConsoleTables(
   processes: readonly ProcessRow[],
   scrapes: ReadonlyMap<string, Scrape>,
   oldestMs: number,
-): Omit<Tables, 'marks'> {
+): Omit<ConsoleTables, 'marks'> {
   const fresh = new Map(
     processes.flatMap((row) => {
       const { instance, state } = row;
       const scrape = scrapes.get(instance);
-      const isUsable = scrape !== undefined && scrape.pid === processOf(row) && scrape.atMs >= oldestMs;
+      const isUsable =
+        scrape !== undefined && scrape.pid === processIdentityOf(row) && scrape.atMs >= oldestMs;
       return isUsable && state !== 'paused' ? [[instance, scrape] as const] : [];
     }),
   );
@@ -170,7 +178,9 @@ function edgeOf(all: readonly CallSource[]): EdgeRow {
 }
 
 /** Sums the traffic of several instances. */
-function trafficOf(done: readonly Pick<Activity, 'durations' | 'errors' | 'forMs'>[]): Traffic {
+function trafficOf(
+  done: readonly Pick<InstanceActivity, 'durations' | 'errors' | 'forMs'>[],
+): TrafficStats {
   const durations = new DistributionSum();
   for (const each of done) durations.add(each.durations, 1_000 / each.forMs);
   return {

@@ -1,46 +1,46 @@
 import { servicesReportingMetric } from '../core/services.ts';
-import { Apis, apiMetrics } from './apis/apis.tsx';
-import { Config } from './config/config.tsx';
-import { Drills } from './drills/drills.tsx';
-import { Frame, isWithin } from './frame.tsx';
-import { Instances } from './instances/instances.tsx';
-import { Jobs } from './jobs/jobs.tsx';
-import { useCell } from './live/cell.ts';
-import { now } from './live/past.ts';
-import { Logs } from './logs/logs.tsx';
-import { Overview } from './overview/overview.tsx';
+import { ApisScreen, apiMetrics } from './apis/apis.tsx';
+import { ConfigScreen } from './config/config.tsx';
+import { DrillsScreen } from './drills/drills.tsx';
+import { isPathWithin, PageLayout } from './frame.tsx';
+import { InstancesScreen } from './instances/instances.tsx';
+import { JobsScreen } from './jobs/jobs.tsx';
+import { useObservable } from './live/cell.ts';
+import { liveSnapshot } from './live/past.ts';
+import { LogsScreen } from './logs/logs.tsx';
+import { OverviewScreen } from './overview/overview.tsx';
 import { ErrorBoundary } from './parts/error-boundary.tsx';
 import { EmptyState } from './parts/heading.tsx';
 import { usePath } from './place.ts';
-import { Requests } from './requests/requests.tsx';
-import { State } from './state/state.tsx';
-import { Topology } from './topology/topology.tsx';
-import { Transactions } from './transactions/transactions.tsx';
+import { RequestsScreen } from './requests/requests.tsx';
+import { ReplicatedStateScreen } from './state/state.tsx';
+import { TopologyScreen } from './topology/topology.tsx';
+import { TransactionsScreen } from './transactions/transactions.tsx';
 
 /** A screen with `metrics` is in the menu only if a service reports one with such a prefix. */
 const screens = [
-  { path: '/', name: 'Overview', Screen: Overview },
-  { path: '/topology', name: 'Topology', Screen: Topology },
-  { path: '/drills', name: 'Drills', Screen: Drills },
-  { path: '/instances', name: 'Instances', Screen: Instances },
-  { path: '/requests', name: 'Requests', Screen: Requests },
-  { path: '/logs', name: 'Logs', Screen: Logs },
-  { path: '/state', name: 'State', Screen: State, metrics: ['store.', 'log.', 'db.'] },
-  { path: '/apis', name: 'APIs', Screen: Apis, metrics: apiMetrics },
-  { path: '/jobs', name: 'Jobs', Screen: Jobs, metrics: ['jobs.'] },
-  { path: '/transactions', name: 'Transactions', Screen: Transactions, metrics: ['transactions.'] },
-  { path: '/config', name: 'Config', Screen: Config },
+  { path: '/', name: 'Overview', Screen: OverviewScreen },
+  { path: '/topology', name: 'Topology', Screen: TopologyScreen },
+  { path: '/drills', name: 'Drills', Screen: DrillsScreen },
+  { path: '/instances', name: 'Instances', Screen: InstancesScreen },
+  { path: '/requests', name: 'Requests', Screen: RequestsScreen },
+  { path: '/logs', name: 'Logs', Screen: LogsScreen },
+  { path: '/state', name: 'State', Screen: ReplicatedStateScreen, metrics: ['store.', 'log.', 'db.'] },
+  { path: '/apis', name: 'APIs', Screen: ApisScreen, metrics: apiMetrics },
+  { path: '/jobs', name: 'Jobs', Screen: JobsScreen, metrics: ['jobs.'] },
+  { path: '/transactions', name: 'Transactions', Screen: TransactionsScreen, metrics: ['transactions.'] },
+  { path: '/config', name: 'Config', Screen: ConfigScreen },
 ];
 
 export function App() {
   const path = usePath();
-  const instances = Object.values(useCell(now)?.tables.instances ?? {});
+  const instances = Object.values(useObservable(liveSnapshot)?.tables.instances ?? {});
   const offered = screens.filter(
     ({ metrics }) => !metrics || servicesReportingMetric(instances, ...metrics).length > 0,
   );
-  const Screen = screens.find((screen) => isWithin(path, screen.path))?.Screen;
+  const Screen = screens.find((screen) => isPathWithin(path, screen.path))?.Screen;
   return (
-    <Frame screens={offered}>
+    <PageLayout screens={offered}>
       {Screen === undefined ? (
         <EmptyState title={`Page not found: ${path}`} />
       ) : (
@@ -48,6 +48,6 @@ export function App() {
           <Screen />
         </ErrorBoundary>
       )}
-    </Frame>
+    </PageLayout>
   );
 }

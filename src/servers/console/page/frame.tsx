@@ -1,10 +1,10 @@
 import { type ReactNode, useEffect } from 'react';
-import { progressOf } from './drills/progress.ts';
+import { drillProgressOf } from './drills/progress.ts';
 import { limits } from './limits.ts';
-import { notice } from './live/act.ts';
-import { useCell } from './live/cell.ts';
+import { actionNotice } from './live/act.ts';
+import { useObservable } from './live/cell.ts';
 import { useDisplayedSnapshot, useShownInstances } from './live/past.ts';
-import { type Connection, connection, drillEvents } from './live/stream.ts';
+import { type ConnectionStatus, connectionStatus, drillEvents } from './live/stream.ts';
 import { healthOf } from './parts/health.tsx';
 import { Link } from './parts/link.tsx';
 import { usePath } from './place.ts';
@@ -16,9 +16,9 @@ interface FrameProps {
 }
 
 /** The layout around every screen: navigation, overall health and the timeline. */
-export function Frame({ screens, children }: FrameProps) {
+export function PageLayout({ screens, children }: FrameProps) {
   const path = usePath();
-  const trouble = troubles[useCell(connection)];
+  const trouble = troubles[useObservable(connectionStatus)];
   return (
     <div className="frame">
       <a className="skip" href="#main">
@@ -33,7 +33,7 @@ export function Frame({ screens, children }: FrameProps) {
         </Link>
         <nav aria-label="Screens">
           {screens.map(({ path: to, name }) => (
-            <Link key={to} to={to} aria-current={isWithin(path, to) ? 'page' : undefined}>
+            <Link key={to} to={to} aria-current={isPathWithin(path, to) ? 'page' : undefined}>
               {name}
               {to === '/drills' && <RunningDrill />}
             </Link>
@@ -58,7 +58,7 @@ export function Frame({ screens, children }: FrameProps) {
 
 /** Marks a running drill without shifting the menu. */
 function RunningDrill() {
-  const progress = progressOf(useCell(drillEvents));
+  const progress = drillProgressOf(useObservable(drillEvents));
   if (progress === undefined || progress.isOver) return null;
   const words = `${progress.drill} of ${progress.system} is running`;
   return (
@@ -70,7 +70,7 @@ function RunningDrill() {
 }
 
 /** Whether a path is a screen's own or below it: `/requests` and `/requests/7a`. */
-export const isWithin = (path: string, to: string): boolean =>
+export const isPathWithin = (path: string, to: string): boolean =>
   to === '/' ? path === '/' : path === to || path.startsWith(`${to}/`);
 
 /** Summarizes the health of all instances. */
@@ -95,7 +95,7 @@ function HealthSummary() {
   );
 }
 
-const troubles: Partial<Record<Connection, string>> = {
+const troubles: Partial<Record<ConnectionStatus, string>> = {
   lost: 'The console is not responding. The data is stale until it reconnects.',
   alone: 'holdfast up has stopped or is not responding (in a deployment: the registry). The data is stale.',
   full: 'Too many pages of this console are open. Close one, and this page reconnects.',
@@ -104,10 +104,10 @@ const troubles: Partial<Record<Connection, string>> = {
 
 /** Shows the outcome of an action beside the timeline, where its event appears at the same time. */
 function Outcome() {
-  const message = useCell(notice);
+  const message = useObservable(actionNotice);
   useEffect(() => {
     if (message === undefined || message.isBad) return;
-    const timer = setTimeout(() => notice.set(undefined), limits.noticeMs);
+    const timer = setTimeout(() => actionNotice.set(undefined), limits.noticeMs);
     return () => clearTimeout(timer);
   }, [message]);
   return (
@@ -115,7 +115,7 @@ function Outcome() {
       {message !== undefined && (
         <p data-bad={message.isBad || undefined}>
           {message.text}
-          <button type="button" className="quiet" onClick={() => notice.set(undefined)}>
+          <button type="button" className="quiet" onClick={() => actionNotice.set(undefined)}>
             Close
           </button>
         </p>

@@ -1,6 +1,6 @@
 import { createRoot } from 'react-dom/client';
 import { App } from './app.tsx';
-import { connect } from './live/stream.ts';
+import { connectEventStream } from './live/stream.ts';
 
-connect();
+connectEventStream();
 createRoot(document.getElementById('page') as HTMLElement).render(<App />);

@@ -1,10 +1,10 @@
-import { cell, useCell } from './live/cell.ts';
+import { observableValue, useObservable } from './live/cell.ts';
 
 // The token is in the cookie now. Removing it keeps it out of links and screenshots.
 if (new URLSearchParams(location.search).has('token')) history.replaceState(null, '', location.pathname);
 
 /** The current path and query: `/logs?service=toystore`. */
-const place = cell(location.pathname + location.search);
+const place = observableValue(location.pathname + location.search);
 
 addEventListener('popstate', () => place.set(location.pathname + location.search));
 
@@ -18,8 +18,8 @@ export function goTo(path: string, replace = false): void {
 const pathOf = (url: string): string => url.split('?', 1)[0] ?? '/';
 const queryOf = (url: string): URLSearchParams => new URLSearchParams(url.split('?')[1]);
 
-export const usePath = (): string => pathOf(useCell(place));
-export const useQuery = (): URLSearchParams => queryOf(useCell(place));
+export const usePath = (): string => pathOf(useObservable(place));
+export const useQuery = (): URLSearchParams => queryOf(useObservable(place));
 
 /** Returns the current URL with a parameter changed or removed. */
 export function withParameter(name: string, value: string | undefined): string {

@@ -1,18 +1,18 @@
 import { type ReactNode, useEffect, useState } from 'react';
 import { limits } from './limits.ts';
-import { useCell } from './live/cell.ts';
+import { useObservable } from './live/cell.ts';
 import {
+  type ConsoleSnapshot,
   displayedTimeMs,
   freezeLiveSnapshot,
   historyStartMs,
-  metricsOf,
-  now,
-  type TimedTables,
+  liveSnapshot,
+  serviceMetricsBetween,
 } from './live/past.ts';
-import { connection } from './live/stream.ts';
-import { age, clock, rate } from './parts/format.ts';
+import { connectionStatus } from './live/stream.ts';
+import { formatAge, formatRate, formatTimeOfDay } from './parts/format.ts';
 import { useSize } from './parts/size.ts';
-import { areaOf } from './parts/sparkline.ts';
+import { sparklineAreaOf } from './parts/sparkline.ts';
 
 const height = 36;
 const stepMs = 1_000;
@@ -22,12 +22,12 @@ const stepMs = 1_000;
  * the whole page shows.
  */
 export function Timeline({ children }: { readonly children: ReactNode }) {
-  const live = useCell(now);
-  const atMs = useCell(displayedTimeMs);
+  const live = useObservable(liveSnapshot);
+  const atMs = useObservable(displayedTimeMs);
   const [box, { width }] = useSize<HTMLDivElement>();
   const toMs = live?.atMs ?? 0;
   const fromMs = historyStartMs(toMs, limits.pastMs);
-  const points = metricsOf('*', fromMs, toMs);
+  const points = serviceMetricsBetween('*', fromMs, toMs);
   const top = Math.max(1, ...points.map(({ row }) => row?.perS ?? 0));
   const x = (ms: number): number => ((ms - fromMs) / (toMs - fromMs || 1)) * width;
   const y = (value: number): number => height - 2 - (value / top) * (height - 8);
@@ -46,7 +46,7 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
       </button>
       <div ref={box} className="minutes">
         <svg width={width} height={height} aria-hidden="true">
-          {points.length > 1 && <path className="water" d={areaOf(points, x, y)} />}
+          {points.length > 1 && <path className="water" d={sparklineAreaOf(points, x, y)} />}
           {failures.map((point) => (
             <path key={point.atMs} className="failure" d={`M${x(point.atMs).toFixed(1)} ${height}v-8`} />
           ))}
@@ -62,7 +62,7 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
         <input
           type="range"
           aria-label="Selected time"
-          aria-valuetext={atMs === undefined ? 'now' : clock(atMs)}
+          aria-valuetext={atMs === undefined ? 'now' : formatTimeOfDay(atMs)}
           // The range is a whole number of steps, so that the last step ends at the current time.
           min={toMs - Math.floor((toMs - fromMs) / stepMs) * stepMs}
           max={toMs}
@@ -77,21 +77,23 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
         />
       </div>
       {children}
-      <p className="moment">{atMs === undefined ? <Age live={live} /> : <>as of {clock(atMs)}</>}</p>
+      <p className="moment">
+        {atMs === undefined ? <Age live={live} /> : <>as of {formatTimeOfDay(atMs)}</>}
+      </p>
     </section>
   );
 }
 
 /** Shows the age of stale data, so that a stalled page does not look like an idle system. */
-function Age({ live }: { readonly live: TimedTables | undefined }) {
+function Age({ live }: { readonly live: ConsoleSnapshot | undefined }) {
   const [nowMs, setNowMs] = useState(Date.now);
-  const state = useCell(connection);
+  const state = useObservable(connectionStatus);
   useEffect(() => {
     const timer = setInterval(() => setNowMs(Date.now()), 1_000);
     return () => clearInterval(timer);
   }, []);
   if (live === undefined) return <>connecting</>;
   const ageMs = nowMs - live.atMs;
-  if (ageMs > limits.oldMs || state !== 'live') return <b>{age(ageMs)} old</b>;
-  return <>{rate(live.tables.services['*']?.perS)} requests/s</>;
+  if (ageMs > limits.oldMs || state !== 'live') return <b>{formatAge(ageMs)} old</b>;
+  return <>{formatRate(live.tables.services['*']?.perS)} requests/s</>;
 }

@@ -2,9 +2,9 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { EndpointState, UpstreamState } from '../../../network/calls/index.ts';
 import {
+  controlPaths,
   type ProcessList,
   type ProcessRow,
-  paths,
   type SystemList,
 } from '../../../operations/control/index.ts';
 
@@ -36,8 +36,8 @@ export class SyntheticTopology {
       events: [],
     };
     const control = await listen((request, response) => {
-      if (request.url === paths.drillEvents) response.flushHeaders();
-      else if (request.url === paths.systems)
+      if (request.url === controlPaths.drillEvents) response.flushHeaders();
+      else if (request.url === controlPaths.systems)
         response.end(JSON.stringify({ systems: [], refusal: null } satisfies SystemList));
       else response.end(JSON.stringify(list));
     });

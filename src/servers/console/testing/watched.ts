@@ -16,7 +16,10 @@ export interface ConsoleUnderTest {
   close(): Promise<void>;
 }
 
-export async function watchSynthetic(services: number, instancesEach: number): Promise<ConsoleUnderTest> {
+export async function openSyntheticConsole(
+  services: number,
+  instancesEach: number,
+): Promise<ConsoleUnderTest> {
   const browser = await openBrowser();
   const topology = await SyntheticTopology.start(services, instancesEach);
   const service = await startService(consoleService(), {

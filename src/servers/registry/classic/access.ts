@@ -1,6 +1,6 @@
 import { BlockList, isIP } from 'node:net';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { canonicalHost, contains, isLoopbackHost } from './addresses.ts';
+import { canonicalHost, isHostInList, isLoopbackHost } from './addresses.ts';
 import { limits } from './limits.ts';
 
 export interface AccessOptions {
@@ -46,7 +46,7 @@ export class KeylessAccess {
   /** `host` must be in canonical form. */
   mayRegister(host: string): boolean {
     if (!this.isLab) return false;
-    return isLoopbackHost(host) || this.#names.has(host) || contains(this.#addresses, host);
+    return isLoopbackHost(host) || this.#names.has(host) || isHostInList(this.#addresses, host);
   }
 
   #allow(entry: string): void {

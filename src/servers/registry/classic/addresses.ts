@@ -7,10 +7,10 @@ loopback.addAddress('::1', 'ipv6');
 
 /** Takes a canonical host. `localhost` is the only name accepted, and no resolver is queried. */
 export function isLoopbackHost(host: string): boolean {
-  return host === 'localhost' || contains(loopback, host);
+  return host === 'localhost' || isHostInList(loopback, host);
 }
 
-export function contains(list: BlockList, host: string): boolean {
+export function isHostInList(list: BlockList, host: string): boolean {
   const version = isIP(host);
   return version !== 0 && list.check(host, version === 4 ? 'ipv4' : 'ipv6');
 }
@@ -34,6 +34,6 @@ export function canonicalHost(text: string): string | undefined {
 }
 
 /** Whether the host is a wildcard address, which cannot be used to reach an instance. */
-export function isUnspecified(host: string): boolean {
+export function isWildcardAddress(host: string): boolean {
   return host === '0.0.0.0' || host === '::' || host === '::ffff:0:0';
 }

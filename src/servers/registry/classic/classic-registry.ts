@@ -9,24 +9,24 @@ import {
   type RegistryStore,
   limits as registryLimits,
 } from '../../../network/registry/index.ts';
-import type { Enrolment, Enrolments, StorageFailure } from './enrolments.ts';
+import type { Enrolment, EnrolmentStore, StorageFailure } from './enrolments.ts';
 import { limits } from './limits.ts';
-import { OneAtATime } from './one-at-a-time.ts';
+import { SerialTaskQueue } from './one-at-a-time.ts';
 import {
+  describeListingRefusal,
   findListing,
   isProbed,
   listProbedInstance,
-  refusal,
   unreadableStoreResult,
 } from './probed-listing.ts';
 import { ProbeDriver, type ProbingResult } from './probing.ts';
-import { mayBeClassic, type Registration } from './registration.ts';
+import { mayBeClassicRegistrationId, type Registration } from './registration.ts';
 
 export interface ClassicRegistryOptions {
   readonly host: Host;
   readonly log: Logger;
   readonly store: RegistryStore;
-  readonly enrolments: Enrolments;
+  readonly enrolments: EnrolmentStore;
   /** How often the stored registrations are read again; `limits.refreshMs` by default. */
   readonly refreshMs?: number | undefined;
 }
@@ -62,12 +62,12 @@ export class ClassicRegistry {
   readonly #host: Host;
   readonly #log: Logger;
   readonly #store: RegistryStore;
-  readonly #enrolments: Enrolments;
+  readonly #enrolments: EnrolmentStore;
   readonly #refreshMs: number;
   readonly #probing: ProbeDriver;
   readonly #enrolled = new Map<string, Enrolled>();
   /** Serialises registrations, removals and refreshes, so that none sees another half done. */
-  readonly #changes = new OneAtATime(limits.changesWaitingMax);
+  readonly #changes = new SerialTaskQueue(limits.changesWaitingMax);
   /** Rejected enrolments that may have been stored anyway, oldest first. The next refresh removes them. */
   readonly #rollbacks: Enrolment[] = [];
   #refreshTimer: Timer | undefined;
@@ -114,7 +114,7 @@ export class ClassicRegistry {
    */
   async end(service: string, id: string, incarnation: string): Promise<boolean | StorageFailure> {
     // Another registry may have enrolled it a moment ago.
-    if (!this.#enrolled.has(id) && !mayBeClassic(service, id)) return false;
+    if (!this.#enrolled.has(id) && !mayBeClassicRegistrationId(service, id)) return false;
     const ended = this.#changes.run(() => this.#end(service, id, incarnation));
     return (await ended) ?? { result: 'failed', noRoom: false, why: 'too many changes wait' };
   }
@@ -137,7 +137,9 @@ export class ClassicRegistry {
     const outcome = await this.#put(enrolled);
     if (outcome.result !== 'listed' && !adopt(enrolled, outcome)) {
       await this.#undo(enrolment, before);
-      return outcome.result === 'unavailable' ? outcome : { result: 'refused', why: refusal(outcome) };
+      return outcome.result === 'unavailable'
+        ? outcome
+        : { result: 'refused', why: describeListingRefusal(outcome) };
     }
     this.#enrolled.set(id, enrolled);
     this.#probing.start(id, { host, port }, true);
@@ -216,11 +218,11 @@ export class ClassicRegistry {
     if (outcome.result === 'unavailable' || !this.#isCurrent(enrolled)) return;
     if (outcome.result === 'listed' || adopt(enrolled, outcome)) this.#setStanding(enrolled, 'listed');
     else if (outcome.result === 'fenced' && outcome.by !== undefined) {
-      await this.#giveUp(enrolled, refusal(outcome));
+      await this.#giveUp(enrolled, describeListingRefusal(outcome));
     } else {
       // It was removed through another registry, or the store is full. The next successful probe retries.
       enrolled.incarnation = undefined;
-      this.#setStanding(enrolled, 'refused', refusal(outcome));
+      this.#setStanding(enrolled, 'refused', describeListingRefusal(outcome));
     }
   }
 

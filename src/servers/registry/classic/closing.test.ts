@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { EmbeddedStore, type PutOutcome } from '../../../network/registry/index.ts';
-import { host } from '../testing/registry-under-test.ts';
+import { testHost } from '../testing/registry-under-test.ts';
 import { ClassicRegistry } from './classic-registry.ts';
 import type { Enrolment, RemovalOutcome } from './enrolments.ts';
 import { LocalEnrolments } from './local-enrolments.ts';
@@ -21,10 +21,10 @@ class SlowEnrolments extends LocalEnrolments {
 }
 
 it('ClassicRegistry.close waits for a pending enrolment removal', async () => {
-  const store = new EmbeddedStore({ host, warmingMs: 0 });
+  const store = new EmbeddedStore({ host: testHost, warmingMs: 0 });
   const enrolments = new SlowEnrolments();
   const log = createLogger({ format: 'text', level: 'info', write: () => {} });
-  const classic = await ClassicRegistry.start({ host, log, store, enrolments });
+  const classic = await ClassicRegistry.start({ host: testHost, log, store, enrolments });
   const server = await ProbedServer.start();
   const { service, id, ...given } = parseRegistration({ host: server.host, type: 'authen' });
   expect(await classic.register({ service, id, ...given })).toEqual({ result: 'registered' });

@@ -3,17 +3,17 @@ import { limits, RedisStore, redisAddress } from '../../../network/registry/inde
 import {
   connectToRedis,
   openStore,
-  ownPrefix,
   redisPort,
   removeKeys,
+  uniqueKeyPrefix,
 } from '../testing/redis-under-test.ts';
-import { host } from '../testing/registry-under-test.ts';
+import { testHost } from '../testing/registry-under-test.ts';
 import { RedisEnrolments } from './redis-enrolments.ts';
 import {
   checkEnrolmentLimit,
-  enrolment,
   enrolmentsAcceptance,
-  kept,
+  storedEnrolments,
+  testEnrolment,
 } from './testing/enrolments-acceptance.ts';
 import { FaultyRedisProxy } from './testing/redis-between.ts';
 
@@ -29,7 +29,7 @@ beforeAll(async () => {
 afterAll(() => tests?.destroy());
 
 enrolmentsAcceptance('in Redis', async () => {
-  const prefix = ownPrefix();
+  const prefix = uniqueKeyPrefix();
   const stores = [await openStore(prefix)];
   const reopen = async () => {
     const store = await openStore(prefix);
@@ -59,7 +59,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
   });
 
   async function open(url?: string): Promise<RedisEnrolments> {
-    if (prefix === '') prefix = ownPrefix();
+    if (prefix === '') prefix = uniqueKeyPrefix();
     const store = await openStore(prefix, url);
     stores.push(store);
     return new RedisEnrolments(store, (putBack) => lost.push(putBack));
@@ -72,7 +72,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
   }
 
   const idsKept = async (enrolments: RedisEnrolments): Promise<readonly number[]> =>
-    (await kept({ enrolments, settle })).map(({ port }) => port);
+    (await storedEnrolments({ enrolments, settle })).map(({ port }) => port);
 
   it('refuses enrolments beyond enrolmentsMax', async () => {
     await checkEnrolmentLimit({ enrolments: await open(), settle });
@@ -82,7 +82,9 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     const both = [await open(), await open()];
     const { enrolmentsMax } = limits;
     const outcomes = await Promise.all(
-      Array.from({ length: enrolmentsMax + 20 }, (_, index) => both[index % 2]?.add(enrolment(1 + index))),
+      Array.from({ length: enrolmentsMax + 20 }, (_, index) =>
+        both[index % 2]?.add(testEnrolment(1 + index)),
+      ),
     );
     expect(outcomes.filter((outcome) => outcome?.result === 'added')).toHaveLength(enrolmentsMax);
     expect(outcomes.filter((outcome) => outcome?.result === 'full')).toHaveLength(20);
@@ -91,20 +93,20 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
 
   it('makes an enrolment immediately visible and removable at every registry', async () => {
     const [one, other] = [await open(), await open()];
-    await one.add(enrolment(1));
-    expect(await kept({ enrolments: other, settle })).toEqual([enrolment(1)]);
-    await other.add(enrolment(1, 'i2'));
-    expect(await one.remove(enrolment(1))).toEqual({ result: 'absent' });
-    expect(await one.remove(enrolment(1, 'i2'))).toEqual({ result: 'removed' });
+    await one.add(testEnrolment(1));
+    expect(await storedEnrolments({ enrolments: other, settle })).toEqual([testEnrolment(1)]);
+    await other.add(testEnrolment(1, 'i2'));
+    expect(await one.remove(testEnrolment(1))).toEqual({ result: 'absent' });
+    expect(await one.remove(testEnrolment(1, 'i2'))).toEqual({ result: 'removed' });
     expect(await idsKept(other)).toEqual([]);
   });
 
   it('times out when Redis does not respond, and reports that the outcome is unknown', async () => {
     const [enrolments, way] = await openThrough();
-    await enrolments.add(enrolment(1));
+    await enrolments.add(testEnrolment(1));
     way.loseAnswers();
     const startMs = performance.now();
-    expect(await enrolments.add(enrolment(2))).toEqual({
+    expect(await enrolments.add(testEnrolment(2))).toEqual({
       result: 'failed',
       noRoom: false,
       isUnsure: true,
@@ -113,8 +115,8 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     expect(performance.now() - startMs).toBeLessThan(limits.storeCommandMs + 1_000);
     // After the timeout, further commands fail without being sent.
     for (const outcome of await Promise.all([
-      enrolments.add(enrolment(3)),
-      enrolments.remove(enrolment(1)),
+      enrolments.add(testEnrolment(3)),
+      enrolments.remove(testEnrolment(1)),
       enrolments.list(),
     ])) {
       expect(outcome).toEqual({
@@ -130,13 +132,13 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
   });
 
   it('fails immediately when Redis refuses connections', async () => {
-    prefix = ownPrefix();
+    prefix = uniqueKeyPrefix();
     const address = redisAddress('redis://127.0.0.1:1', prefix);
-    const store = new RedisStore({ host, address });
+    const store = new RedisStore({ host: testHost, address });
     stores.push(store);
     const enrolments = new RedisEnrolments(store, nothingLost);
     await vi.waitFor(async () =>
-      expect(await enrolments.add(enrolment(1))).toEqual({
+      expect(await enrolments.add(testEnrolment(1))).toEqual({
         result: 'failed',
         noRoom: false,
         why: expect.stringMatching(/^Redis at 127\.0\.0\.1:1 cannot be used: .*ECONNREFUSED/),
@@ -147,24 +149,24 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
 
   it('restores the enrolments when a registry notices that Redis has lost them', async () => {
     const [one, other] = [await open(), await open()];
-    await one.add(enrolment(1));
-    await one.add(enrolment(2));
-    await one.remove(enrolment(2));
+    await one.add(testEnrolment(1));
+    await one.add(testEnrolment(2));
+    await one.remove(testEnrolment(2));
     expect(await idsKept(other)).toEqual([1]);
     await tests.del(`${prefix}enrolments`);
-    expect(await other.add(enrolment(3))).toEqual({ result: 'added' });
+    expect(await other.add(testEnrolment(3))).toEqual({ result: 'added' });
     expect(await idsKept(one)).toEqual([1, 3]);
     expect(lost).toEqual([1]);
     // A removed enrolment is not restored, even by a registry that still remembers it.
     await tests.del(`${prefix}enrolments`);
-    expect(await other.remove(enrolment(1))).toEqual({ result: 'removed' });
+    expect(await other.remove(testEnrolment(1))).toEqual({ result: 'removed' });
     expect(await idsKept(one)).toEqual([3]);
   });
 
   it('reports damage when an entry in Redis is invalid', async () => {
     const enrolments = await open();
-    await enrolments.add(enrolment(1));
-    const damaged = JSON.stringify({ ...enrolment(2), host: 'http://evil.example' });
+    await enrolments.add(testEnrolment(1));
+    const damaged = JSON.stringify({ ...testEnrolment(2), host: 'http://evil.example' });
     await tests.hSet(`${prefix}enrolments`, 'authen@127.0.0.1:2', damaged);
     expect(await enrolments.list()).toEqual({
       result: 'failed',

@@ -8,9 +8,9 @@ import { calm, createSimulation, type Simulation } from '../../../verification/s
 import { enrolmentsFileName, LocalEnrolments } from './local-enrolments.ts';
 import {
   checkEnrolmentLimit,
-  enrolment,
   enrolmentsAcceptance,
-  kept,
+  storedEnrolments,
+  testEnrolment,
 } from './testing/enrolments-acceptance.ts';
 
 const host = nodeHost({ faultsAllowed: true });
@@ -81,7 +81,7 @@ describe('file enrolments under disk failures and power cuts', () => {
     let possible = [new Map<string, string>()];
     let failed = 0;
     for (let step = 0; step < 40; step++) {
-      const one = enrolment(1 + prng.below(4), `i${step}`);
+      const one = testEnrolment(1 + prng.below(4), `i${step}`);
       const isPower = prng.chance(0.15);
       if (isPower) {
         simulated.crash('power');
@@ -90,7 +90,7 @@ describe('file enrolments under disk failures and power cuts', () => {
       }
       simulated.setDiskFull(prng.chance(0.2));
       const before = new Map(
-        (await kept({ enrolments, settle: run })).map((each) => [each.id, each.incarnation]),
+        (await storedEnrolments({ enrolments, settle: run })).map((each) => [each.id, each.incarnation]),
       );
       expect(possible).toContainEqual(before);
       const after = new Map(before).set(one.id, one.incarnation);
@@ -100,7 +100,7 @@ describe('file enrolments under disk failures and power cuts', () => {
         failed += 1;
         const mayTurnUp = outcome.why.includes('turn up again');
         possible = mayTurnUp ? [...possible, before, after] : [before];
-        const now = await kept({ enrolments, settle: run });
+        const now = await storedEnrolments({ enrolments, settle: run });
         expect(new Map(now.map((each) => [each.id, each.incarnation]))).toEqual(before);
       }
       simulated.setDiskFull(false);
@@ -113,21 +113,24 @@ describe('file enrolments under disk failures and power cuts', () => {
     const run = settleIn(simulation);
     const simulated = simulation.host('registry');
     const enrolments = await run(LocalEnrolments.open(simulated, '/data', noDamage));
-    await run(enrolments.add(enrolment(1)));
+    await run(enrolments.add(testEnrolment(1)));
     simulated.setDiskFull(true);
-    expect(await run(enrolments.add(enrolment(2)))).toEqual({
+    expect(await run(enrolments.add(testEnrolment(2)))).toEqual({
       result: 'failed',
       noRoom: true,
       why: `/data/${enrolmentsFileName} cannot be written: there is no disk space`,
     });
-    expect(await run(enrolments.remove(enrolment(1)))).toMatchObject({ result: 'failed', noRoom: true });
-    expect(await kept({ enrolments, settle: run })).toEqual([enrolment(1)]);
+    expect(await run(enrolments.remove(testEnrolment(1)))).toMatchObject({
+      result: 'failed',
+      noRoom: true,
+    });
+    expect(await storedEnrolments({ enrolments, settle: run })).toEqual([testEnrolment(1)]);
     const names = await run(
       new Promise((resolve) => simulated.disk.list('/data', (outcome) => resolve(outcome))),
     );
     expect(names).toEqual({ ok: true, value: [enrolmentsFileName] });
     simulated.setDiskFull(false);
-    expect(await run(enrolments.add(enrolment(2)))).toEqual({ result: 'added' });
+    expect(await run(enrolments.add(testEnrolment(2)))).toEqual({ result: 'added' });
   });
 });
 
@@ -144,7 +147,7 @@ describe('a corrupt enrolments file', () => {
   it('detects any bit flip, quarantines the file, and reports its name', async () => {
     await withFolder(async (folder, file) => {
       const first = await LocalEnrolments.open(host, folder, noDamage);
-      await first.add(enrolment(1));
+      await first.add(testEnrolment(1));
       const whole = readFileSync(file);
       const prng = new Prng(3);
       for (let round = 0; round < 60; round++) {
@@ -154,7 +157,7 @@ describe('a corrupt enrolments file', () => {
         writeFileSync(file, damaged);
         const reports: { file: string; keptAs: string }[] = [];
         const enrolments = await LocalEnrolments.open(host, folder, (report) => reports.push(report));
-        expect(await kept({ enrolments, settle }), `byte ${at}`).toEqual([]);
+        expect(await storedEnrolments({ enrolments, settle }), `byte ${at}`).toEqual([]);
         expect(reports).toEqual([{ file, keptAs: expect.stringContaining(`${file}.damaged-`) }]);
         expect(readFileSync(reports[0]?.keptAs ?? '')).toEqual(damaged);
         expect(readdirSync(folder)).not.toContain(enrolmentsFileName);
@@ -175,14 +178,14 @@ describe('a corrupt enrolments file', () => {
   ])('detects a file that is %s, and keeps accepting registrations', async (_, damage) => {
     await withFolder(async (folder, file) => {
       const first = await LocalEnrolments.open(host, folder, noDamage);
-      await first.add(enrolment(1));
+      await first.add(testEnrolment(1));
       writeFileSync(file, damage(readFileSync(file)));
       const reports: unknown[] = [];
       const enrolments = await LocalEnrolments.open(host, folder, (report) => reports.push(report));
       expect(reports).toHaveLength(1);
-      expect(await enrolments.add(enrolment(2))).toEqual({ result: 'added' });
+      expect(await enrolments.add(testEnrolment(2))).toEqual({ result: 'added' });
       const again = await LocalEnrolments.open(host, folder, noDamage);
-      expect(await kept({ enrolments: again, settle })).toEqual([enrolment(2)]);
+      expect(await storedEnrolments({ enrolments: again, settle })).toEqual([testEnrolment(2)]);
     });
   });
 

@@ -17,14 +17,14 @@ export interface Enrolment {
  * share one implementation. No method rejects or throws, and concurrent changes take effect one after
  * another.
  */
-export interface Enrolments {
+export interface EnrolmentStore {
   /** Lists all enrolments, in any order. */
   list(): Promise<StoredEnrolmentsOutcome>;
   /**
    * Stores an enrolment, replacing one with the same id. `added` means durable. After any other result the
    * previous one remains, unless `failed` says that it could not be restored or the outcome is unknown.
    */
-  add(enrolment: Enrolment): Promise<AddOutcome>;
+  add(enrolment: Enrolment): Promise<AddEnrolmentOutcome>;
   /** Durably removes an enrolment, unless the stored one has another incarnation. */
   remove(enrolment: Pick<Enrolment, 'id' | 'incarnation'>): Promise<RemovalOutcome>;
 }
@@ -33,7 +33,7 @@ export type StoredEnrolmentsOutcome =
   | { readonly result: 'kept'; readonly enrolments: readonly Enrolment[] }
   | StorageFailure;
 
-export type AddOutcome =
+export type AddEnrolmentOutcome =
   | { readonly result: 'added' }
   /** The limit of `enrolmentsMax` is reached, and no registration has this id. */
   | { readonly result: 'full' }

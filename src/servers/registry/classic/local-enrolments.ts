@@ -3,16 +3,16 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits as registryLimits } from '../../../network/registry/index.ts';
 import { DiskError, DurableFile } from './durable-file.ts';
 import type {
-  AddOutcome,
+  AddEnrolmentOutcome,
   Enrolment,
-  Enrolments,
+  EnrolmentStore,
   RemovalOutcome,
   StorageFailure,
   StoredEnrolmentsOutcome,
 } from './enrolments.ts';
 import { decodeEnrolments, encodeEnrolments } from './enrolments-text.ts';
 import { limits } from './limits.ts';
-import { OneAtATime } from './one-at-a-time.ts';
+import { SerialTaskQueue } from './one-at-a-time.ts';
 
 export const enrolmentsFileName = 'classic-enrolments.json';
 
@@ -20,9 +20,9 @@ export const enrolmentsFileName = 'classic-enrolments.json';
  * The enrolments of one process. Those that `open` returns are also kept in a file of its data folder, which
  * is replaced as a whole with each change: a crash leaves the old version or the new one.
  */
-export class LocalEnrolments implements Enrolments {
+export class LocalEnrolments implements EnrolmentStore {
   readonly #file: DurableFile | undefined;
-  readonly #changes = new OneAtATime(limits.changesWaitingMax);
+  readonly #changes = new SerialTaskQueue(limits.changesWaitingMax);
   #byId: ReadonlyMap<string, Enrolment>;
   /** The file may differ from memory, because a change was written but is not known to be durable. */
   #isUnsure = false;
@@ -62,8 +62,8 @@ export class LocalEnrolments implements Enrolments {
     return { result: 'kept', enrolments: [...this.#byId.values()] };
   }
 
-  async add(enrolment: Enrolment): Promise<AddOutcome> {
-    const added = this.#changes.run<AddOutcome>(async () => {
+  async add(enrolment: Enrolment): Promise<AddEnrolmentOutcome> {
+    const added = this.#changes.run<AddEnrolmentOutcome>(async () => {
       const { id } = enrolment;
       if (this.#byId.size >= registryLimits.enrolmentsMax && !this.#byId.has(id)) return { result: 'full' };
       const failure = await this.#store(new Map(this.#byId).set(id, enrolment));

@@ -2,7 +2,7 @@
  * Runs asynchronous tasks one at a time, in order. The queue is bounded: when it is full, `run` does nothing
  * and returns undefined.
  */
-export class OneAtATime {
+export class SerialTaskQueue {
   readonly #waitingMax: number;
   #waiting = 0;
   #last: Promise<unknown> = Promise.resolve();

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import type { Client } from 'undici';
 import { authorityOf, describeError } from '../../../foundation/std/index.ts';
-import { connector } from '../../../foundation/tls/index.ts';
+import { clusterConnector } from '../../../foundation/tls/index.ts';
 import { type ProbeOutcome, limits as registryLimits } from '../../../network/registry/index.ts';
 import { limits } from './limits.ts';
 
@@ -12,7 +12,7 @@ export const probePath = '/utilities/status';
  * new connection, which detects a process that no longer accepts any, and leaves none open. Redirects are not
  * followed. The returned function cancels the probe without calling `done`. The caller sets the timeout.
  */
-export function probe(
+export function sendHealthProbe(
   { host, port }: { readonly host: string; readonly port: number },
   done: (outcome: ProbeOutcome) => void,
 ): () => void {
@@ -22,7 +22,7 @@ export function probe(
     pipelining: 1,
     allowH2: false,
     maxHeaderSize: limits.probeHeadBytesMax,
-    connect: connector(registryLimits.probeTimeoutMs),
+    connect: clusterConnector(registryLimits.probeTimeoutMs),
     headersTimeout: 0,
     bodyTimeout: 0,
   });

@@ -43,7 +43,9 @@ export function isProbed(instance: Instance, { host, port }: Enrolment): boolean
 }
 
 /** Returns a clause that says why the instance is not listed. */
-export function refusal(outcome: Extract<PutOutcome, { result: 'full' | 'fenced' }>): string {
+export function describeListingRefusal(
+  outcome: Extract<PutOutcome, { result: 'full' | 'fenced' }>,
+): string {
   if (outcome.result === 'full') return 'the registry is full';
   if (outcome.by === undefined) return 'it was removed';
   return `a process at ${outcome.by.host}:${outcome.by.port} is registered with this id`;

@@ -5,8 +5,8 @@ import { describe, expect, it, vi } from 'vitest';
 import type { Variables } from '../../../application/service/index.ts';
 import type { RegistryUnderTest } from '../testing/registry-under-test.ts';
 import { enrolmentsFileName } from './local-enrolments.ts';
-import { listed, ProbedServer, register, startRegistry } from './testing/classic-under-test.ts';
-import { testsWithStage } from './testing/on-stage.ts';
+import { listedInstances, ProbedServer, register, startRegistry } from './testing/classic-under-test.ts';
+import { testsWithFixture } from './testing/on-stage.ts';
 
 /** The timeout allows for two failed probes, a backoff and a busy machine. */
 const patience = { timeout: 15_000, interval: 20 };
@@ -36,7 +36,7 @@ class Stage {
   }
 
   listed(service: string) {
-    return listed(this.registry, service);
+    return listedInstances(this.registry, service);
   }
 
   async isListed(service: string): Promise<boolean> {
@@ -60,7 +60,7 @@ class Stage {
   }
 }
 
-const on = testsWithStage(async () => {
+const on = testsWithFixture(async () => {
   const stage = new Stage();
   await stage.start();
   return stage;

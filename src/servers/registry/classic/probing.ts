@@ -6,7 +6,7 @@ import {
   type ProbingEffect,
   type ProbingEvent,
 } from '../../../network/registry/index.ts';
-import { probe } from './probe.ts';
+import { sendHealthProbe } from './probe.ts';
 
 /** The effects of the probing core that concern the listing of instances. */
 export type ProbingResult = Exclude<ProbingEffect, { readonly type: 'probe' | 'cancel' | 'wake' }>;
@@ -83,7 +83,7 @@ export class ProbeDriver {
   #probe(id: string, number: number): void {
     const target = this.#targets.get(id);
     if (target === undefined) return;
-    const cancel = probe(target, (outcome) => {
+    const cancel = sendHealthProbe(target, (outcome) => {
       this.#inFlight.delete(number);
       if (this.#isClosed) return;
       this.#step({ type: 'probed', id, probe: number, nowMs: this.#nowMs(), outcome });

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
-import { connectToRedis, ownPrefix, redisUrl, removeKeys } from '../testing/redis-under-test.ts';
+import { connectToRedis, redisUrl, removeKeys, uniqueKeyPrefix } from '../testing/redis-under-test.ts';
 import type { ProbedServer } from './testing/classic-under-test.ts';
-import { type ProcessStage, testWithProcesses } from './testing/process-stage.ts';
+import { type ProcessFixture, testWithProcesses } from './testing/process-stage.ts';
 import type { SpawnedRegistry } from './testing/spawned-registry.ts';
 
 const patience = { timeout: 20_000, interval: 20 };
@@ -28,9 +28,9 @@ async function leaseEnd(env: Record<string, string>, service: string, { host }: 
 
 // These tests use the Redis at 127.0.0.1:6379, with a key prefix of their own.
 describe('registry processes on one Redis', { timeout: 90_000, concurrent: true }, () => {
-  const shared = (play: (stage: ProcessStage, env: Record<string, string>) => Promise<void>) =>
+  const shared = (play: (stage: ProcessFixture, env: Record<string, string>) => Promise<void>) =>
     testWithProcesses(async (stage) => {
-      const prefix = ownPrefix();
+      const prefix = uniqueKeyPrefix();
       try {
         await play(stage, { AUTH: 'lab', REDIS_URL: redisUrl, HOLDFAST_REDIS_PREFIX: prefix });
       } finally {

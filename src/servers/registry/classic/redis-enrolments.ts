@@ -9,9 +9,9 @@ import {
   type ScriptOutcome,
 } from '../../../network/registry/index.ts';
 import type {
-  AddOutcome,
+  AddEnrolmentOutcome,
   Enrolment,
-  Enrolments,
+  EnrolmentStore,
   RemovalOutcome,
   StorageFailure,
   StoredEnrolmentsOutcome,
@@ -53,7 +53,7 @@ return 'begun'`);
  * Enrolments in Redis, for all registries of one store, on the connection of its leases. They last as long as
  * Redis keeps its data. When it lost them, the first registry to notice restores what it has seen.
  */
-export class RedisEnrolments implements Enrolments {
+export class RedisEnrolments implements EnrolmentStore {
   readonly #store: Pick<RedisStore, 'run'>;
   readonly #onLost: (putBack: number) => void;
   /** The last known content of the Redis hash. */
@@ -74,7 +74,7 @@ export class RedisEnrolments implements Enrolments {
     return { result: 'kept', enrolments };
   }
 
-  async add(enrolment: Enrolment): Promise<AddOutcome> {
+  async add(enrolment: Enrolment): Promise<AddEnrolmentOutcome> {
     const { id } = enrolment;
     const outcome = await this.#run(add, [id, encode(enrolment), String(registryLimits.enrolmentsMax)]);
     if (outcome.result === 'failed') return failure(outcome);

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import type { RedisStore } from '../../../network/registry/index.ts';
-import { openStore, ownPrefix, redisPort, removeKeys } from '../testing/redis-under-test.ts';
-import { host } from '../testing/registry-under-test.ts';
+import { openStore, redisPort, removeKeys, uniqueKeyPrefix } from '../testing/redis-under-test.ts';
+import { testHost } from '../testing/registry-under-test.ts';
 import { ClassicRegistry } from './classic-registry.ts';
 import { RedisEnrolments } from './redis-enrolments.ts';
 import { parseRegistration } from './registration.ts';
 import { ProbedServer } from './testing/classic-under-test.ts';
-import { enrolment, kept } from './testing/enrolments-acceptance.ts';
+import { storedEnrolments, testEnrolment } from './testing/enrolments-acceptance.ts';
 import { FaultyRedisProxy } from './testing/redis-between.ts';
 
 // These tests use the Redis at 127.0.0.1:6379, with a key prefix of their own.
@@ -22,7 +22,7 @@ let classic: ClassicRegistry;
 let elsewhere: RedisEnrolments;
 
 beforeEach(async () => {
-  prefix = ownPrefix();
+  prefix = uniqueKeyPrefix();
   way = await FaultyRedisProxy.start(redisPort);
   server = await ProbedServer.start();
   const store = await openStore(prefix, way.url);
@@ -30,10 +30,10 @@ beforeEach(async () => {
   stores = [store, direct];
   elsewhere = new RedisEnrolments(direct, nothingLost);
   // A new Redis has not cached the scripts, and would reject them in the response that the test loses.
-  await elsewhere.add(enrolment(1));
-  await elsewhere.remove(enrolment(1));
+  await elsewhere.add(testEnrolment(1));
+  await elsewhere.remove(testEnrolment(1));
   const enrolments = new RedisEnrolments(store, nothingLost);
-  classic = await ClassicRegistry.start({ host, log, store, enrolments, refreshMs: 250 });
+  classic = await ClassicRegistry.start({ host: testHost, log, store, enrolments, refreshMs: 250 });
 });
 
 afterEach(async () => {
@@ -45,7 +45,7 @@ afterEach(async () => {
 });
 
 const keptElsewhere = async (): Promise<readonly string[]> =>
-  (await kept({ enrolments: elsewhere, settle: (result) => result })).map(({ id }) => id);
+  (await storedEnrolments({ enrolments: elsewhere, settle: (result) => result })).map(({ id }) => id);
 
 describe('a registration whose Redis response is lost', { timeout: 60_000 }, () => {
   it('rejects and rolls back the registration, and accepts a retry', async () => {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { serviceName } from '../../../network/registry/index.ts';
-import { canonicalHost, isUnspecified } from './addresses.ts';
+import { canonicalHost, isWildcardAddress } from './addresses.ts';
 import { limits } from './limits.ts';
 
 /** The content of a classic registration request. */
@@ -52,7 +52,7 @@ function parseHost(text: string): { readonly host: string; readonly port: number
     const form = 'it must be a name or an address, perhaps with a port, such as 127.0.0.1:8200';
     throw invalid(`The host ${quoted(text)} is not possible: ${form}.`);
   }
-  if (isUnspecified(host))
+  if (isWildcardAddress(host))
     throw invalid(
       `The host ${quoted(text)} stands for every address of a machine: give one to call it by.`,
     );
@@ -66,7 +66,7 @@ function idOf(service: string, address: string): string {
 }
 
 /** Whether this can be the id of a classic registration. Any instance may choose a similar id. */
-export function mayBeClassic(service: string, id: string): boolean {
+export function mayBeClassicRegistrationId(service: string, id: string): boolean {
   return id.startsWith(`${service}@`);
 }
 

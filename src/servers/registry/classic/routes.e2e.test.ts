@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Variables } from '../../../application/service/index.ts';
-import { host, type RegistryUnderTest } from '../testing/registry-under-test.ts';
-import { listed, ProbedServer, register, startRegistry } from './testing/classic-under-test.ts';
+import { type RegistryUnderTest, testHost } from '../testing/registry-under-test.ts';
+import { listedInstances, ProbedServer, register, startRegistry } from './testing/classic-under-test.ts';
 
 let registry: RegistryUnderTest;
 let server: ProbedServer;
@@ -35,7 +35,7 @@ describe('POST /register in lab mode', () => {
       status: 200,
       body: { message: `Service registered: ${server.host} as authenService` },
     });
-    expect(await listed(registry, 'authen')).toEqual([
+    expect(await listedInstances(registry, 'authen')).toEqual([
       {
         id: `authen@${server.host}`,
         incarnation: expect.stringMatching(/^[0-9a-z]{9}-[0-9a-f]{8}$/),
@@ -56,7 +56,7 @@ describe('POST /register in lab mode', () => {
     async (type) => {
       const body = { host: server.host, type: 'chat', more: 1 };
       expect((await register(registry, body, { 'content-type': type })).status).toBe(200);
-      expect(await listed(registry, 'chat')).toHaveLength(1);
+      expect(await listedInstances(registry, 'chat')).toHaveLength(1);
     },
   );
 
@@ -70,12 +70,12 @@ describe('POST /register in lab mode', () => {
 
   it('treats a repeated registration as a new incarnation of the same instance', async () => {
     await register(registry, { host: server.host, type: 'authen' });
-    const [before] = await listed(registry, 'authen');
+    const [before] = await listedInstances(registry, 'authen');
     const same = `127.1:${server.port}`;
     expect((await register(registry, { host: same, type: 'AUTHEN' })).body).toEqual({
       message: `Service registered: ${same} as AUTHEN`,
     });
-    const after = await listed(registry, 'authen');
+    const after = await listedInstances(registry, 'authen');
     expect(after).toHaveLength(1);
     expect(after[0].id).toBe(before.id);
     expect(after[0].incarnation).not.toBe(before.incarnation);
@@ -87,7 +87,7 @@ describe('POST /register in lab mode', () => {
       ports.map((port) => register(registry, { host: `127.0.0.1:${port}`, type: 'kvs' })),
     );
     expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]));
-    expect(await listed(registry, 'kvs')).toHaveLength(60);
+    expect(await listedInstances(registry, 'kvs')).toHaveLength(60);
   });
 
   it.each([
@@ -186,7 +186,7 @@ describe('POST /register outside lab mode', () => {
     await isEmpty();
     expect((await register(registry, body, withKey)).status).toBe(200);
     expect((await register(registry, { host: '192.0.2.1', type: 'authen' }, withKey)).status).toBe(200);
-    expect(await listed(registry, 'authen')).toHaveLength(2);
+    expect(await listedInstances(registry, 'authen')).toHaveLength(2);
     expect((await register(registry, { host: '' }, withKey)).body).toEqual({
       detail: 'Host and service type are required.',
     });
@@ -240,8 +240,8 @@ describe('a full disk', () => {
     try {
       await start({ AUTH: 'lab', HOLDFAST_DATA: folder });
       await register(registry, { host: server.host, type: 'authen' });
-      const before = await listed(registry, 'authen');
-      host.faults.inject({ kind: 'disk', full: true });
+      const before = await listedInstances(registry, 'authen');
+      testHost.faults.inject({ kind: 'disk', full: true });
       const detail = 'There is no disk space to store the registration: nothing has changed.';
       for (const type of ['chat', 'authen']) {
         expect(await register(registry, { host: server.host, type })).toEqual({
@@ -249,17 +249,17 @@ describe('a full disk', () => {
           body: { detail },
         });
       }
-      expect(await listed(registry, 'chat')).toEqual([]);
-      expect(await listed(registry, 'authen')).toEqual(before);
+      expect(await listedInstances(registry, 'chat')).toEqual([]);
+      expect(await listedInstances(registry, 'authen')).toEqual(before);
       // A removal that cannot be persisted changes nothing either.
       const path = `/v1/services/authen/instances/${before[0].id}?incarnation=${before[0].incarnation}`;
       expect((await registry.ask('DELETE', path)).status).toBe(503);
-      expect(await listed(registry, 'authen')).toEqual(before);
-      host.faults.healAll();
+      expect(await listedInstances(registry, 'authen')).toEqual(before);
+      testHost.faults.healAll();
       expect((await register(registry, { host: server.host, type: 'chat' })).status).toBe(200);
       expect((await registry.ask('DELETE', path)).body).toMatchObject({ removed: true });
     } finally {
-      host.faults.healAll();
+      testHost.faults.healAll();
       rmSync(folder, { recursive: true, force: true });
     }
   });

@@ -8,7 +8,7 @@ import {
 } from '../../../network/registry/index.ts';
 import { KeylessAccess } from './access.ts';
 import { ClassicRegistry, type RegisterOutcome } from './classic-registry.ts';
-import type { Enrolments, StorageFailure } from './enrolments.ts';
+import type { EnrolmentStore, StorageFailure } from './enrolments.ts';
 import { limits } from './limits.ts';
 import { LocalEnrolments } from './local-enrolments.ts';
 import { parseRegistration } from './registration.ts';
@@ -22,8 +22,8 @@ export async function addClassicRegistration(
   app: FastifyInstance,
   store: RegistryStore,
   context: ServiceContext,
-  enrolments?: Enrolments,
-): Promise<ClassicForm> {
+  enrolments?: EnrolmentStore,
+): Promise<ClassicRegistrationHooks> {
   const { env, host, log } = context;
   const access = new KeylessAccess({
     auth: env.variables.AUTH,
@@ -51,7 +51,7 @@ export async function addClassicRegistration(
 }
 
 /** What the registry's other routes need from classic registration. */
-export interface ClassicForm {
+export interface ClassicRegistrationHooks {
   /** Set during self-preservation, while most instances fail their probes together and stay listed. */
   held(): ProbesHeld | undefined;
   /**
@@ -66,7 +66,7 @@ const labWarning =
   'AUTH=lab: ANY CLIENT that reaches this registry may register instances of this machine, and those of ' +
   'REGISTER_ALLOW, without a key. They are sent what users send, passwords too. Never use it outside a lab.';
 
-async function openEnrolments({ env, host, log }: ServiceContext): Promise<Enrolments> {
+async function openEnrolments({ env, host, log }: ServiceContext): Promise<EnrolmentStore> {
   if (env.dataFolder === undefined) return new LocalEnrolments();
   return LocalEnrolments.open(host, env.dataFolder, ({ file, keptAs }) => {
     const error = `${file} is damaged: what was registered in the classic form has to register again.`;

@@ -1,12 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { EmbeddedStore, type ListOutcome } from '../../../network/registry/index.ts';
-import { host } from '../testing/registry-under-test.ts';
+import { testHost } from '../testing/registry-under-test.ts';
 import { ClassicRegistry } from './classic-registry.ts';
 import { LocalEnrolments } from './local-enrolments.ts';
 import { parseRegistration } from './registration.ts';
 import { ProbedServer } from './testing/classic-under-test.ts';
-import { testsWithStage } from './testing/on-stage.ts';
+import { testsWithFixture } from './testing/on-stage.ts';
 
 const patience = { timeout: 20_000, interval: 20 };
 
@@ -14,7 +14,7 @@ const patience = { timeout: 20_000, interval: 20 };
 class Stage {
   readonly changes: string[] = [];
   readonly store = new EmbeddedStore({
-    host,
+    host: testHost,
     warmingMs: 0,
     observe: (event) => {
       if (event.type === 'changed') this.changes.push(event.change.kind);
@@ -27,7 +27,13 @@ class Stage {
   async start(): Promise<void> {
     this.server = await ProbedServer.start();
     const log = createLogger({ format: 'text', level: 'info', write: () => {} });
-    const options = { host, log, store: this.store, enrolments: new LocalEnrolments(), refreshMs: 250 };
+    const options = {
+      host: testHost,
+      log,
+      store: this.store,
+      enrolments: new LocalEnrolments(),
+      refreshMs: 250,
+    };
     this.first = await ClassicRegistry.start(options);
     this.second = await ClassicRegistry.start(options);
   }
@@ -59,7 +65,7 @@ class Stage {
   }
 }
 
-const on = testsWithStage(async () => {
+const on = testsWithFixture(async () => {
   const stage = new Stage();
   await stage.start();
   return stage;

@@ -6,7 +6,7 @@ import {
   newIncarnation,
   type RegistryClient,
 } from '../../../network/registry/index.ts';
-import { instanceAt, service, stateAt } from './steps.ts';
+import { instanceAtStep, populationServiceName, stateAtStep } from './steps.ts';
 
 /** The lease is long, so that it survives a busy machine. These tests are not about lease expiry. */
 const leaseMs = 30_000;
@@ -23,7 +23,7 @@ const members = new Map<number, Member>();
 
 parentPort?.on('message', ({ number, step }: { readonly number: number; readonly step: number }) => {
   const member = members.get(number) ?? start(number, step);
-  const state = stateAt(step);
+  const state = stateAtStep(step);
   if (state === 'starting') member.announcement = announce(member.client, number, step);
   else if (state === 'gone') member.announcement?.withdraw(() => {});
   else member.announcement?.setState(state);
@@ -43,5 +43,7 @@ function start(number: number, step: number): Member {
 }
 
 function announce(client: RegistryClient, number: number, step: number): Announcement {
-  return client.announce(instanceAt(step, number, newIncarnation(host)), service, { leaseMs });
+  return client.announce(instanceAtStep(step, number, newIncarnation(host)), populationServiceName, {
+    leaseMs,
+  });
 }

@@ -5,10 +5,10 @@ import {
   type RegistryClient,
   type RegistryEvent,
 } from '../../../network/registry/index.ts';
-import { host } from './registry-under-test.ts';
+import { testHost } from './registry-under-test.ts';
 
-export function instance(id: string, port = 8080): Instance {
-  return { id, incarnation: newIncarnation(host), host: '127.0.0.1', port, state: 'ready', weight: 1 };
+export function testInstance(id: string, port = 8080): Instance {
+  return { id, incarnation: newIncarnation(testHost), host: '127.0.0.1', port, state: 'ready', weight: 1 };
 }
 
 /** A registry client that records its views and events. */
@@ -25,7 +25,7 @@ export class ClientUnderTest {
   ) {
     const { key, watch = 'a' } = options;
     this.client = createRegistryClient({
-      host,
+      host: testHost,
       registries,
       key,
       observe: (event) => this.events.push(event),

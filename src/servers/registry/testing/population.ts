@@ -1,12 +1,12 @@
 import { Worker } from 'node:worker_threads';
-import { firstStep, stateAt } from './steps.ts';
-import { Watcher } from './watcher.ts';
+import { firstStep, stateAtStep } from './steps.ts';
+import { CheckingWatcher } from './watcher.ts';
 
 /** A large set of instances and their watchers. */
-export class Population {
+export class InstancePopulation {
   readonly #address: string;
   readonly #announcers: Worker;
-  readonly #watchers: Watcher[] = [];
+  readonly #watchers: CheckingWatcher[] = [];
   /** The step of each instance, by its number. */
   readonly #steps: number[] = [];
 
@@ -36,7 +36,7 @@ export class Population {
 
   watch(count: number): void {
     for (let added = 0; added < count; added++)
-      this.#watchers.push(new Watcher(this.#address, this.#steps));
+      this.#watchers.push(new CheckingWatcher(this.#address, this.#steps));
   }
 
   /** The instances from `first` to before `end` take their next step. */
@@ -47,7 +47,7 @@ export class Population {
   /** Advances each instance until it is ready, in this incarnation or the next. */
   advanceToReady(): void {
     this.#steps.forEach((step, number) => {
-      for (let next = step; stateAt(next) !== 'ready'; next++) this.#set(number, next + 1);
+      for (let next = step; stateAtStep(next) !== 'ready'; next++) this.#set(number, next + 1);
     });
   }
 

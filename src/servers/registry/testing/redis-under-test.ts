@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { createClient } from 'redis';
 import { RedisStore, redisAddress } from '../../../network/registry/index.ts';
-import { host } from './registry-under-test.ts';
+import { testHost } from './registry-under-test.ts';
 
 /** The Redis that tests use. */
 export const redisPort = 6379;
 export const redisUrl = `redis://127.0.0.1:${redisPort}`;
 
 /** Returns a unique key prefix for one test. */
-export function ownPrefix(): string {
+export function uniqueKeyPrefix(): string {
   return `holdfast:test:${randomBytes(6).toString('hex')}:`;
 }
 
@@ -34,7 +34,7 @@ export async function removeKeys(prefix: string): Promise<void> {
 
 /** Opens a store as the registry does, including its wait for an unavailable Redis. */
 export async function openStore(prefix: string, url = redisUrl): Promise<RedisStore> {
-  const store = new RedisStore({ host, address: redisAddress(url, prefix), warmingMs: 0 });
+  const store = new RedisStore({ host: testHost, address: redisAddress(url, prefix), warmingMs: 0 });
   await store.begun();
   return store;
 }

@@ -4,7 +4,7 @@ import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { type RegistryServiceOptions, registryService } from '../service.ts';
 
-export const host = nodeHost({ faultsAllowed: true });
+export const testHost = nodeHost({ faultsAllowed: true });
 
 type Variables = NonNullable<Parameters<typeof startService>[1]['env']>;
 
@@ -34,7 +34,7 @@ export class RegistryUnderTest {
     const { port = 0, key, variables, ...rest } = options;
     const logged: string[] = [];
     const service = await startService(registryService(rest), {
-      host,
+      host: testHost,
       env: { ...variables, PORT: String(port), CLUSTER_KEY: key },
       log: createLogger({ format: 'text', level: 'info', write: (line) => logged.push(line) }),
     });

@@ -3,11 +3,11 @@ import type { Instance, InstanceState } from '../../../network/calls/index.ts';
 /** The states that each incarnation goes through. Steps are numbered uniquely across incarnations. */
 const states: readonly (InstanceState | 'gone')[] = ['starting', 'ready', 'draining', 'gone'];
 
-export const service = 'many';
+export const populationServiceName = 'many';
 
 export const firstStep = states.indexOf('ready');
 
-export function stateAt(step: number): InstanceState | 'gone' {
+export function stateAtStep(step: number): InstanceState | 'gone' {
   return states[step % states.length] as InstanceState | 'gone';
 }
 
@@ -17,9 +17,9 @@ export function lastStepOfIncarnation(step: number): number {
 }
 
 /** Returns the instance at a step where it is registered. Its weight encodes the incarnation's number. */
-export function instanceAt(step: number, number: number, incarnation: string): Instance {
+export function instanceAtStep(step: number, number: number, incarnation: string): Instance {
   const life = Math.floor(step / states.length);
-  const state = stateAt(step);
+  const state = stateAtStep(step);
   return {
     id: String(number).padStart(6, '0'),
     incarnation,
@@ -31,6 +31,6 @@ export function instanceAt(step: number, number: number, incarnation: string): I
   };
 }
 
-export function stepOf({ state, metadata }: Instance): number {
+export function lifecycleStepOf({ state, metadata }: Instance): number {
   return Number(metadata?.life) * states.length + states.indexOf(state);
 }

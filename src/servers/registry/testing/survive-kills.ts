@@ -1,5 +1,5 @@
 import { expect, vi } from 'vitest';
-import { Population } from './population.ts';
+import { InstancePopulation } from './population.ts';
 import { RegistryProcess } from './registry-process.ts';
 
 export interface KillTestSize {
@@ -21,7 +21,7 @@ export async function surviveKills({
   exactMsMax,
 }: KillTestSize): Promise<void> {
   const registry = await RegistryProcess.start();
-  const population = new Population(registry.address);
+  const population = new InstancePopulation(registry.address);
   const exact = async (): Promise<void> => {
     await vi.waitFor(() => expect(population.wrongWatchers).toBe(0), {
       timeout: exactMsMax,

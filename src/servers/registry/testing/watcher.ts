@@ -1,10 +1,10 @@
 import type { DiscoveryView, Instance } from '../../../network/calls/index.ts';
 import { createRegistryClient, type RegistryClient } from '../../../network/registry/index.ts';
-import { host } from './registry-under-test.ts';
-import { lastStepOfIncarnation, service, stateAt, stepOf } from './steps.ts';
+import { testHost } from './registry-under-test.ts';
+import { lastStepOfIncarnation, lifecycleStepOf, populationServiceName, stateAtStep } from './steps.ts';
 
 /** Checks each view against the previous one and against the real state of the instances. */
-export class Watcher {
+export class CheckingWatcher {
   readonly client: RegistryClient;
   /** The violations found in the views. */
   readonly faults: string[] = [];
@@ -14,16 +14,16 @@ export class Watcher {
 
   constructor(address: string, real: readonly number[]) {
     this.#real = real;
-    this.client = createRegistryClient({ host, registries: [address] });
-    this.client.discovery.watch(service, (view) => this.#see(view));
+    this.client = createRegistryClient({ host: testHost, registries: [address] });
+    this.client.discovery.watch(populationServiceName, (view) => this.#see(view));
   }
 
   /** Whether it shows every instance as it is, and no other. */
   get isRight(): boolean {
-    const there = this.#real.filter((step) => stateAt(step) !== 'gone').length;
+    const there = this.#real.filter((step) => stateAtStep(step) !== 'gone').length;
     return (
       there === this.#shown.length &&
-      this.#shown.every((each) => stepOf(each) === this.#real[Number(each.id)])
+      this.#shown.every((each) => lifecycleStepOf(each) === this.#real[Number(each.id)])
     );
   }
 
@@ -44,8 +44,8 @@ export class Watcher {
 
   /** Checks the change of one instance, and returns the number of changes it counts as. */
   #judgeChange(old: Instance | undefined, instance: Instance): 0 | 1 {
-    const step = stepOf(instance);
-    const before = old === undefined ? -1 : stepOf(old);
+    const step = lifecycleStepOf(instance);
+    const before = old === undefined ? -1 : lifecycleStepOf(old);
     if (step === before) return 0;
     if (step < before) this.faults.push(`${instance.id} went back from step ${before} to ${step}`);
     const real = this.#real[Number(instance.id)] ?? -1;
@@ -55,7 +55,7 @@ export class Watcher {
 
   #judgeDrop(dropped: Instance | undefined): void {
     if (dropped === undefined) return;
-    const step = stepOf(dropped);
+    const step = lifecycleStepOf(dropped);
     const real = this.#real[Number(dropped.id)] ?? -1;
     if (real < lastStepOfIncarnation(step))
       this.faults.push(`${dropped.id} was dropped, but it lives, at step ${real}`);

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { Follower, type FollowerEffect, type FollowerEvent } from './follower.ts';
+import { type FollowerEffect, type FollowerEvent, InvalidationFollower } from './follower.ts';
 
 const leaseMs = 1_000;
 const usedMs = leaseMs * limits.leaseShareUsed;
@@ -11,8 +11,8 @@ const granted = (number: number, askedMs = 0, nowMs = askedMs + 1): FollowerEven
 const told = (number: number, ...keys: string[]): FollowerEvent => ({ type: 'told', number, keys });
 
 /** Returns a follower that has applied all invalidations up to number 7. */
-function following(): Follower {
-  const follower = new Follower();
+function following(): InvalidationFollower {
+  const follower = new InvalidationFollower();
   follower.step({ type: 'up', session: 'first' });
   follower.step(granted(7));
   return follower;
@@ -23,7 +23,7 @@ const dropped = (effects: readonly FollowerEffect[]): unknown[] =>
 
 describe('cache Follower', () => {
   it('clears the cache and confirms before it trusts its first lease', () => {
-    const follower = new Follower();
+    const follower = new InvalidationFollower();
     follower.step({ type: 'up', session: 'first' });
     expect(follower.isLive(0)).toBe(false);
     expect(follower.step(granted(7, 100))).toEqual([
@@ -67,7 +67,7 @@ describe('cache Follower', () => {
   });
 
   it('does not trust a grant that arrives too late or was not requested', () => {
-    const follower = new Follower();
+    const follower = new InvalidationFollower();
     follower.step({ type: 'up', session: 'first' });
     const types = (event: FollowerEvent): string[] => follower.step(event).map(({ type }) => type);
     expect(types(granted(7, 0, usedMs))).toEqual(['drop', 'confirm']);

@@ -33,7 +33,7 @@ export type FollowerEffect =
  *
  * Invariant: every invalidation up to `#number` of the source's current incarnation has been applied.
  */
-export class Follower implements Core<FollowerEvent, FollowerEffect> {
+export class InvalidationFollower implements Core<FollowerEvent, FollowerEffect> {
   #session: string | undefined;
   /** Undefined while nothing is known about what this incarnation of the source has published. */
   #number: number | undefined;

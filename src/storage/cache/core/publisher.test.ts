@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { Publisher, type PublisherEffect } from './publisher.ts';
+import { InvalidationPublisher, type PublisherEffect } from './publisher.ts';
 
 const { leaseMs, subscribersMax } = limits;
 
 /** Drives a publisher, and formats its effects as strings. By default no earlier lease is still valid. */
 class Play {
-  readonly publisher: Publisher;
+  readonly publisher: InvalidationPublisher;
   readonly done: string[] = [];
   nowMs = 0;
 
   constructor(startedMs = -leaseMs) {
-    this.publisher = new Publisher(startedMs);
+    this.publisher = new InvalidationPublisher(startedMs);
   }
 
   ask(from: string): string[] {

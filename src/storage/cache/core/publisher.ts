@@ -2,7 +2,7 @@ import { type Core, unreachable } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
 /** Called when all subscribers have applied an invalidation, or their leases have expired. */
-export type Done = () => void;
+export type PublicationCallback = () => void;
 
 /** `from` and `to` each name one incarnation of a process. */
 export type PublisherEvent =
@@ -17,7 +17,7 @@ export type PublisherEvent =
   | {
       readonly type: 'published';
       readonly keys: readonly string[];
-      readonly done: Done;
+      readonly done: PublicationCallback;
       readonly nowMs: number;
     }
   /** The time given by `dueMs` has come. */
@@ -31,7 +31,7 @@ export type PublisherEffect =
       readonly number: number;
       readonly keys: readonly string[];
     }
-  | { readonly type: 'done'; readonly done: Done }
+  | { readonly type: 'done'; readonly done: PublicationCallback }
   /** The subscriber's lease has expired, or was refused. */
   | { readonly type: 'lapsed' | 'refused'; readonly subscriber: string };
 
@@ -45,7 +45,7 @@ interface Subscriber {
 
 interface Publication {
   readonly number: number;
-  readonly done: Done;
+  readonly done: PublicationCallback;
   /** The subscribers that may still hold the overwritten value, and until when. */
   readonly holders: Map<Subscriber, number>;
 }
@@ -60,7 +60,7 @@ interface Publication {
  *
  * Invariant: invalidations complete in order.
  */
-export class Publisher implements Core<PublisherEvent, PublisherEffect> {
+export class InvalidationPublisher implements Core<PublisherEvent, PublisherEffect> {
   readonly #subscribers = new Map<string, Subscriber>();
   /** The pending publications, in number order. */
   readonly #waiting = new Set<Publication>();

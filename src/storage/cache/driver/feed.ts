@@ -2,7 +2,12 @@ import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import { drive, ignore, MalformedBytes, type Observe, unreachable } from '../../../foundation/std/index.ts';
 import { type Link, type LinkHost, Links } from '../../../network/link/index.ts';
 import type { Cache } from '../cache.ts';
-import { type Changed, Follower, type FollowerEffect, type FollowerEvent } from '../core/follower.ts';
+import {
+  type Changed,
+  type FollowerEffect,
+  type FollowerEvent,
+  InvalidationFollower,
+} from '../core/follower.ts';
 import type { FeedEvent } from '../events.ts';
 import { limits } from '../limits.ts';
 import { decodeGrant, decodeInvalidation, encodeNumber, messageKinds } from '../wire.ts';
@@ -33,7 +38,7 @@ export class InvalidationFeed {
   readonly #observe: Observe<FeedEvent>;
   readonly #links: Links;
   readonly #link: Link;
-  readonly #follower = new Follower();
+  readonly #follower = new InvalidationFollower();
   readonly #step: (event: FollowerEvent) => void;
   #renewal: Timer | undefined;
   /** The timer for the lease's expiry. It is set while the cache is in use. */

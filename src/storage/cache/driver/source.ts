@@ -8,7 +8,7 @@ import {
   unreachable,
 } from '../../../foundation/std/index.ts';
 import { type Link, type LinkHost, Links } from '../../../network/link/index.ts';
-import { Publisher, type PublisherEffect, type PublisherEvent } from '../core/publisher.ts';
+import { InvalidationPublisher, type PublisherEffect, type PublisherEvent } from '../core/publisher.ts';
 import type { SourceEvent } from '../events.ts';
 import { limits } from '../limits.ts';
 import { decodeNumber, encodeGrant, encodeInvalidation, messageKinds } from '../wire.ts';
@@ -31,7 +31,7 @@ export class InvalidationSource {
   readonly #clock: Clock;
   readonly #observe: Observe<SourceEvent>;
   readonly #links: Links;
-  readonly #publisher: Publisher;
+  readonly #publisher: InvalidationPublisher;
   readonly #step: (event: PublisherEvent) => void;
   /** The incarnation of the process at the other end of each link. */
   readonly #names = new Map<Link, string>();
@@ -43,7 +43,7 @@ export class InvalidationSource {
     const { host, address, session, clusterKey, observe = ignore } = options;
     this.#clock = host.clock;
     this.#observe = observe;
-    this.#publisher = new Publisher(host.clock.nowMs());
+    this.#publisher = new InvalidationPublisher(host.clock.nowMs());
     this.#step = drive(this.#publisher, (effect) => this.#run(effect));
     this.#links = new Links({
       host,

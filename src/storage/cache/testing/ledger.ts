@@ -1,5 +1,5 @@
 /** The origin's durable values, which survive its crashes, and the versions that were acknowledged. */
-export class Ledger {
+export class StaleReadChecker {
   /** Describes a read that returned a value older than an acknowledged one. */
   problem: string | undefined;
   readonly #written = new Map<string, number>();

@@ -1,10 +1,10 @@
 import type { Host } from '../../../foundation/host/index.ts';
 import type { Simulation } from '../../../verification/simulator/index.ts';
 import { InvalidationSource, type SourceEvent } from '../index.ts';
-import type { Ledger } from './ledger.ts';
+import type { StaleReadChecker } from './ledger.ts';
 
 export const originName = 'origin';
-export const port = 7000;
+export const originPort = 7000;
 
 /** A request for the value of a key, and its response. */
 export interface OriginRequest {
@@ -21,19 +21,19 @@ export interface OriginResponse {
 export class Origin {
   readonly source: InvalidationSource;
   readonly events: SourceEvent[] = [];
-  readonly #ledger: Ledger;
+  readonly #ledger: StaleReadChecker;
 
-  constructor(simulation: Simulation, host: Host, ledger: Ledger) {
+  constructor(simulation: Simulation, host: Host, ledger: StaleReadChecker) {
     this.#ledger = ledger;
     this.source = new InvalidationSource({
       host,
-      address: `${originName}:${port}`,
+      address: `${originName}:${originPort}`,
       session: `origin-${host.random.u32()}`,
       clusterKey: 'the key',
       observe: (event) => this.events.push(event),
     });
     host.network.listen(
-      { host: originName, port },
+      { host: originName, port: originPort },
       (connection) => this.source.accept(connection),
       (outcome) => {
         if (!outcome.ok) throw new Error(outcome.failure.message);

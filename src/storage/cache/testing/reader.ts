@@ -1,8 +1,8 @@
 import type { Host, Timer } from '../../../foundation/host/index.ts';
 import type { Simulation } from '../../../verification/simulator/index.ts';
 import { Cache, type FeedEvent, InvalidationFeed, type Load } from '../index.ts';
-import type { Ledger } from './ledger.ts';
-import { type OriginRequest, type OriginResponse, originName, port } from './origin.ts';
+import type { StaleReadChecker } from './ledger.ts';
+import { type OriginRequest, type OriginResponse, originName, originPort } from './origin.ts';
 
 const loadMsMax = 2_000;
 
@@ -15,13 +15,13 @@ export class CachedReader {
   readonly events: FeedEvent[] = [];
   readonly #simulation: Simulation;
 
-  readonly #ledger: Ledger;
+  readonly #ledger: StaleReadChecker;
   readonly #asked = new Map<
     number,
     { readonly timer: Timer; readonly take: (answer: OriginResponse) => void }
   >();
 
-  constructor(simulation: Simulation, host: Host, name: string, ledger: Ledger) {
+  constructor(simulation: Simulation, host: Host, name: string, ledger: StaleReadChecker) {
     this.#simulation = simulation;
     this.host = host;
     this.name = name;
@@ -29,8 +29,8 @@ export class CachedReader {
     this.cache = new Cache({ clock: host.clock, entriesMax: 4 });
     this.feed = new InvalidationFeed({
       host,
-      address: `${name}:${port}`,
-      source: `${originName}:${port}`,
+      address: `${name}:${originPort}`,
+      source: `${originName}:${originPort}`,
       session: `${name}-${host.random.u32()}`,
       clusterKey: 'the key',
       cache: this.cache,

@@ -1,13 +1,13 @@
 import { must } from '../../../foundation/std/index.ts';
 import { calm, createSimulation, type Simulation } from '../../../verification/simulator/index.ts';
-import { Ledger } from './ledger.ts';
+import { StaleReadChecker } from './ledger.ts';
 import { Origin, originName } from './origin.ts';
 import { CachedReader } from './reader.ts';
 
 /** An origin and its cached readers, each on a fault-free simulated machine. */
-export class World {
+export class CacheSimulation {
   readonly simulation: Simulation = createSimulation({ seed: 7, profile: calm });
-  readonly ledger = new Ledger();
+  readonly ledger = new StaleReadChecker();
   readonly #readers = new Map<string, CachedReader>();
   #origin: Origin | undefined;
 

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { encodeGreeting, encodeJoin, encodeVerdict, messageKinds } from '../messages.ts';
 import { CoreNetwork } from '../testing/core-network.ts';
-import { id } from '../testing/records.ts';
+import { testId } from '../testing/records.ts';
 import type { IncomingSnapshot } from './events.ts';
-import { Scan } from './scan.ts';
+import { SnapshotScan } from './scan.ts';
 
 const [here, there] = ['a:1', 'b:1'];
 const restored = { judgement: 'restored', forgotten: undefined } as const;
@@ -31,7 +31,7 @@ function joining(): CoreNetwork {
 function bring(network: CoreNetwork, incoming: IncomingSnapshot): boolean {
   network.do(here, { type: 'snapshot-begins', incoming });
   if (!network.replica(here).isTaking(incoming)) return false;
-  const scan = new Scan(network.replica(there).ledger.state);
+  const scan = new SnapshotScan(network.replica(there).ledger.state);
   for (let chunk = scan.next(); chunk !== undefined; chunk = scan.next()) {
     network.do(here, { type: 'snapshot-chunk', incoming, chunk });
   }
@@ -111,7 +111,7 @@ it('a replica that was never admitted does not admit a member that does not know
   const said = encodeVerdict({ ...verdict, forgotten: undefined });
   network.do(here, { type: 'message', from: there, kind: messageKinds.verdict, payload: said });
   const before = ledger.ownSequence;
-  const payload = encodeJoin({ epoch: 1, node: id('c') });
+  const payload = encodeJoin({ epoch: 1, node: testId('c') });
   network.do(here, { type: 'message', from: there, kind: messageKinds.join, payload });
   expect(ledger.ownSequence).toBe(before);
 });
@@ -129,7 +129,7 @@ it('a replica admits no joiner while it is already sending two snapshots', () =>
 function joinedBy(network: CoreNetwork, stranger: string): boolean {
   const { ledger } = network.replica(here);
   const before = ledger.ownSequence;
-  const node = id(stranger.slice(0, 1));
+  const node = testId(stranger.slice(0, 1));
   const greeting = { group: 0, address: stranger, node, start: 1, origin: node, applied: new Map() };
   const { greet, join } = messageKinds;
   network.do(here, { type: 'peer-up', address: stranger });
@@ -178,7 +178,7 @@ it('a join in progress does not undo a concurrent removal by an operator', () =>
   expect(peer()?.judgement).toBe('rejoin');
   // The operator's removal is not yet durable when the join request arrives.
   network.do(here, { ...removes, change: { id: 3, address: there, present: false } });
-  const payload = encodeJoin({ epoch: 1, node: id('c') });
+  const payload = encodeJoin({ epoch: 1, node: testId('c') });
   network.do(here, { type: 'message', from: there, kind: messageKinds.join, payload });
   network.sync(here);
   expect(network.replica(here).view(network.nowMs)).toEqual([here]);
@@ -186,7 +186,7 @@ it('a join in progress does not undo a concurrent removal by an operator', () =>
   const greeting = encodeGreeting({
     group: 0,
     address: there,
-    node: id('c'),
+    node: testId('c'),
     start: 1,
     origin,
     applied: new Map(),

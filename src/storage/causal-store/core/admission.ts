@@ -1,20 +1,20 @@
 import { MalformedBytes, must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { encodeJoin, type Join, messageKinds, type Verdict } from '../messages.ts';
-import type { Effect, IncomingSnapshot } from './events.ts';
-import type { Exchange } from './exchange.ts';
-import { highestStamp, type Ledger } from './ledger.ts';
+import { encodeJoin, type JoinRequest, messageKinds, type VerdictMessage } from '../messages.ts';
+import type { IncomingSnapshot, ReplicaEffect } from './events.ts';
+import type { PeerReplication } from './exchange.ts';
+import { highestPlausibleStamp, type JournaledState } from './ledger.ts';
 import { isExplicitlyBound } from './members.ts';
 import type { RejoiningIncarnation } from './notes.ts';
-import type { Peer } from './peer.ts';
+import type { PeerState } from './peer.ts';
 import { confirmsLostRecords, isMembershipOneSided, mustRejoin } from './peer-admission.ts';
 import type { MemberChange } from './record.ts';
 
 export interface AdmissionOptions {
-  readonly ledger: Ledger;
-  readonly exchange: Exchange;
+  readonly ledger: JournaledState;
+  readonly exchange: PeerReplication;
   readonly newId: () => string;
-  readonly emit: (effect: Effect) => void;
+  readonly emit: (effect: ReplicaEffect) => void;
   /** Whether the replica at this address is trusted: it is a member, or was configured at start-up. */
   readonly isTrusted: (address: string) => boolean;
   /** Writes a record that makes a node a member. */
@@ -33,7 +33,7 @@ interface Joining {
  * Receives snapshots, and rejoins a replica that is no longer a member: it requests that a peer admit a new
  * node at its address, and the peer records that for all members and sends its whole state.
  */
-export class Admission {
+export class ReplicaAdmission {
   readonly #options: AdmissionOptions;
   #joining: Joining | undefined;
   #incoming: IncomingSnapshot | undefined;
@@ -42,7 +42,7 @@ export class Admission {
   /** The last time at which this replica could exchange records with any peer. */
   #lastOpenMs = 0;
   /** The peers that will get a snapshot, keyed by the sequence of the record that admits them. */
-  readonly #admitted = new Map<number, { readonly peer: Peer; readonly epoch: number }>();
+  readonly #admitted = new Map<number, { readonly peer: PeerState; readonly epoch: number }>();
   /** A received snapshot cannot be stored. A journal that is merely busy does not count as full. */
   isDiskFull = false;
 
@@ -54,7 +54,7 @@ export class Admission {
     this.#lastOpenMs = nowMs;
   }
 
-  onVerdict(peer: Peer, verdict: Verdict, nowMs: number): void {
+  onVerdict(peer: PeerState, verdict: VerdictMessage, nowMs: number): void {
     const { ledger, exchange } = this.#options;
     const { judgement } = verdict;
     // The peer judged by an outdated greeting: this replica does have the record that the peer believes it
@@ -93,7 +93,7 @@ export class Admission {
   }
 
   /** All peers in round-robin order, starting after the one that got the last request. */
-  #inTurn(): Peer[] {
+  #inTurn(): PeerState[] {
     const peers = [...this.#options.exchange.peers];
     const next = peers.findIndex(({ address }) => address === this.#lastAsked) + 1;
     return [...peers.slice(next), ...peers.slice(0, next)];
@@ -105,7 +105,7 @@ export class Admission {
    * then retries. A member that does not know this replica is readmitted by a replica that joined while it
    * was away.
    */
-  onJoin(peer: Peer, { node, epoch }: Join): void {
+  onJoin(peer: PeerState, { node, epoch }: JoinRequest): void {
     const { ledger, exchange, letIn } = this.#options;
     if (ledger.isPublishing || this.isDiskFull || !exchange.canSendSnapshot(peer)) return;
     for (const { isUp, verdict } of exchange.peers) if (isUp && verdict?.judgement === 'fenced') return;
@@ -125,7 +125,7 @@ export class Admission {
   /**
    * If all replicas request to join and none admits, the one with the lowest incarnation admits the others.
    */
-  #winsTieBreak({ greeting }: Peer): boolean {
+  #winsTieBreak({ greeting }: PeerState): boolean {
     return this.#incoming === undefined && (greeting?.origin ?? '') > this.#options.ledger.own.origin;
   }
 
@@ -168,7 +168,8 @@ export class Admission {
       return;
     }
     try {
-      if (ledger.stage(chunk, highestStamp(wallMs))) ledger.publish(this.#rejoining(incoming, wallMs));
+      if (ledger.stage(chunk, highestPlausibleStamp(wallMs)))
+        ledger.publish(this.#rejoining(incoming, wallMs));
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
       this.lost(incoming);
@@ -233,7 +234,7 @@ export class Admission {
     return exchange.peer(left.address)?.isUp === true ? undefined : left.address;
   }
 
-  #report(report: Extract<Effect, { type: 'report' }>['report']): void {
+  #report(report: Extract<ReplicaEffect, { type: 'report' }>['report']): void {
     this.#options.emit({ type: 'report', report });
   }
 }

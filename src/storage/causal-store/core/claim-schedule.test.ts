@@ -1,40 +1,47 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { claim, dots, encoded, id, opening, write } from '../testing/records.ts';
-import { ClaimSchedule } from './claim-schedule.ts';
-import { Ledger } from './ledger.ts';
+import {
+  claimRecord,
+  incarnationStartRecord,
+  parseDots,
+  testId,
+  toEncodedRecord,
+  writeRecord,
+} from '../testing/records.ts';
+import { ProgressClaimSchedule } from './claim-schedule.ts';
+import { JournaledState } from './ledger.ts';
 import type { StoreRecord } from './record.ts';
 
 const everyMs = limits.claimEveryMs;
 
 /** A replica whose opening record is a1, with its claim schedule. */
 class Claiming {
-  readonly ledger = new Ledger({ group: 0, append: () => {} });
-  readonly schedule = new ClaimSchedule(this.ledger);
+  readonly ledger = new JournaledState({ group: 0, append: () => {} });
+  readonly schedule = new ProgressClaimSchedule(this.ledger);
   #nowMs = 0;
 
   constructor() {
-    this.ledger.begin({ node: id('1'), start: 1, origin: id('a'), address: 'x:1' }, ['x:1']);
+    this.ledger.begin({ node: testId('1'), start: 1, origin: testId('a'), address: 'x:1' }, ['x:1']);
     this.ledger.settle();
     this.ledger.settle();
-    this.apply(opening('a1'));
+    this.apply(incarnationStartRecord('a1'));
     this.schedule.opened(this.ledger.state.applied, 0);
   }
 
   apply(record: StoreRecord): void {
-    if (record.origin === id('a')) this.ledger.write(record);
-    else this.ledger.take(encoded(record));
+    if (record.origin === testId('a')) this.ledger.write(record);
+    else this.ledger.take(toEncodedRecord(record));
     this.ledger.settle();
     this.schedule.applied(record);
   }
 
   /** Advances one period and returns the claim made, if any. */
-  next(): ReturnType<ClaimSchedule['due']> {
+  next(): ReturnType<ProgressClaimSchedule['due']> {
     this.#nowMs += everyMs;
     const due = this.schedule.due(this.#nowMs);
     if (due === undefined) return undefined;
     const sequence = this.ledger.ownSequence + 1;
-    const head = { group: 0, origin: id('a'), sequence, stamp: sequence };
+    const head = { group: 0, origin: testId('a'), sequence, stamp: sequence };
     const record = { ...head, kind: 'claim', ...due } as const;
     this.ledger.write(record);
     this.schedule.claimed(due);
@@ -44,29 +51,29 @@ class Claiming {
   }
 }
 
-describe('ClaimSchedule', () => {
+describe('ProgressClaimSchedule', () => {
   it('claims only the records applied since the last claim', () => {
     const claiming = new Claiming();
     expect(claiming.next()).toBeUndefined();
-    claiming.apply(write('b1'));
-    claiming.apply(write('b2'));
-    expect(claiming.next()).toEqual({ dependencies: dots('b2'), isEcho: false });
-    claiming.apply(write('c1'));
-    expect(claiming.next()).toEqual({ dependencies: dots('c1'), isEcho: false });
+    claiming.apply(writeRecord('b1'));
+    claiming.apply(writeRecord('b2'));
+    expect(claiming.next()).toEqual({ dependencies: parseDots('b2'), isEcho: false });
+    claiming.apply(writeRecord('c1'));
+    expect(claiming.next()).toEqual({ dependencies: parseDots('c1'), isEcho: false });
   });
 
   it('claims the claims of peers once (an echo), but never claims an echo', () => {
     const claiming = new Claiming();
-    claiming.apply(claim('b1', 'a1'));
-    expect(claiming.next()).toEqual({ dependencies: dots('b1'), isEcho: true });
-    claiming.apply(claim('b2', 'a2', true));
-    claiming.apply(claim('c1', 'a2', true));
+    claiming.apply(claimRecord('b1', 'a1'));
+    expect(claiming.next()).toEqual({ dependencies: parseDots('b1'), isEcho: true });
+    claiming.apply(claimRecord('b2', 'a2', true));
+    claiming.apply(claimRecord('c1', 'a2', true));
     for (let period = 0; period < 10; period++) expect(claiming.next()).toBeUndefined();
   });
 
   it('claims once after a local write, echoes once, then stays idle', () => {
     const claiming = new Claiming();
-    claiming.apply(write('a2'));
+    claiming.apply(writeRecord('a2'));
     expect(claiming.next()).toEqual({ dependencies: [], isEcho: false });
     expect(claiming.next()).toEqual({ dependencies: [], isEcho: true });
     for (let period = 0; period < 10; period++) expect(claiming.next()).toBeUndefined();
@@ -74,7 +81,7 @@ describe('ClaimSchedule', () => {
 
   it('claims only when due, and one period later when postponed', () => {
     const claiming = new Claiming();
-    claiming.apply(write('b1'));
+    claiming.apply(writeRecord('b1'));
     expect(claiming.schedule.due(everyMs - 1)).toBeUndefined();
     claiming.schedule.postpone(everyMs);
     expect(claiming.schedule.dueMs).toBe(2 * everyMs);

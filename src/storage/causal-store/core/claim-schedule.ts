@@ -1,10 +1,10 @@
 import { limits } from '../limits.ts';
-import type { Ledger } from './ledger.ts';
+import type { JournaledState } from './ledger.ts';
 import type { Dot, StoreRecord } from './record.ts';
-import { raiseSequence, sequenceOf, type Vector } from './vector.ts';
+import { raiseSequence, sequenceOf, type VersionVector } from './vector.ts';
 
 /** A claim (a record that announces what this replica has applied) that should be written now. */
-export interface DueClaim {
+export interface DueProgressClaim {
   readonly dependencies: readonly Dot[];
   readonly isEcho: boolean;
 }
@@ -15,20 +15,20 @@ export interface DueClaim {
  * collected. Stability needs a second round, in which every member claims the claims of the first round. No
  * third round follows, so claims stop some time after the last write.
  */
-export class ClaimSchedule {
-  readonly #ledger: Ledger;
+export class ProgressClaimSchedule {
+  readonly #ledger: JournaledState;
   /** The last claims of this incarnation. */
   #claimed = new Map<string, number>();
   /** The kind of records applied since the last claim. */
   #since: 'nothing' | 'claims' | 'records' = 'nothing';
   #lastMs = 0;
 
-  constructor(ledger: Ledger) {
+  constructor(ledger: JournaledState) {
     this.#ledger = ledger;
   }
 
   /** Notes the first record of a new incarnation, which itself claims everything applied so far. */
-  opened(applied: Vector, nowMs: number): void {
+  opened(applied: VersionVector, nowMs: number): void {
     this.#claimed = new Map(applied);
     this.#since = 'nothing';
     this.#lastMs = nowMs;
@@ -66,7 +66,7 @@ export class ClaimSchedule {
   }
 
   /** Returns the claim to make now, or undefined if there is none or it is too early. */
-  due(nowMs: number): DueClaim | undefined {
+  due(nowMs: number): DueProgressClaim | undefined {
     if (nowMs < this.dueMs) return undefined;
     this.#lastMs = nowMs;
     if (this.#since === 'nothing') return undefined;
@@ -80,7 +80,7 @@ export class ClaimSchedule {
     return { dependencies, isEcho: this.#since === 'claims' };
   }
 
-  claimed({ dependencies }: DueClaim): void {
+  claimed({ dependencies }: DueProgressClaim): void {
     for (const { origin, sequence } of dependencies) raiseSequence(this.#claimed, origin, sequence);
     this.#since = 'nothing';
   }

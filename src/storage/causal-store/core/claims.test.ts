@@ -1,48 +1,48 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { dot, dots, id, vector } from '../testing/records.ts';
-import { Claims } from './claims.ts';
+import { parseDot, parseDots, parseVector, testId } from '../testing/records.ts';
+import { ProgressClaims } from './claims.ts';
 
-const members = [id('a'), id('b'), id('c')];
+const members = [testId('a'), testId('b'), testId('c')];
 
 /** `b2: a5` is the claim of b, its record 2, that covers a up to 5. */
-function claims(...lines: readonly string[]): Claims {
-  const made = new Claims();
+function claims(...lines: readonly string[]): ProgressClaims {
+  const made = new ProgressClaims();
   for (const line of lines) add(made, line);
   return made;
 }
 
-function add(to: Claims, line: string): void {
+function add(to: ProgressClaims, line: string): void {
   const [at = '', covers = ''] = line.split(': ');
-  to.add(dot(at), dots(covers));
+  to.add(parseDot(at), parseDots(covers));
 }
 
 describe('Claims.covered', () => {
   it('returns the latest claim at or before the given record of the claimer', () => {
     const some = claims('b2: a5', 'b4: a7 c1', 'b9: a8');
-    expect([1, 2, 3, 4, 8, 9, 99].map((at) => some.covered(id('b'), at, id('a')))).toEqual([
+    expect([1, 2, 3, 4, 8, 9, 99].map((at) => some.covered(testId('b'), at, testId('a')))).toEqual([
       0, 5, 5, 7, 7, 8, 8,
     ]);
-    expect(some.covered(id('b'), 99, id('c'))).toBe(1);
-    expect(some.covered(id('b'), 7, id('b'))).toBe(7);
-    expect(some.covered(id('c'), 7, id('a'))).toBe(0);
-    expect(some.latest(id('b'))).toBe(9);
+    expect(some.covered(testId('b'), 99, testId('c'))).toBe(1);
+    expect(some.covered(testId('b'), 7, testId('b'))).toBe(7);
+    expect(some.covered(testId('c'), 7, testId('a'))).toBe(0);
+    expect(some.latest(testId('b'))).toBe(9);
   });
 
   it('never decreases on duplicate or stale claims', () => {
     const some = claims('b2: a5', 'b4: a3', 'b2: a9', 'b1: a9');
-    expect(some.covered(id('b'), 99, id('a'))).toBe(5);
-    expect(some.latest(id('b'))).toBe(4);
+    expect(some.covered(testId('b'), 99, testId('a'))).toBe(5);
+    expect(some.latest(testId('b'))).toBe(4);
   });
 
   it('keeps a bounded number of steps per claimer, including the first', () => {
-    const some = new Claims();
-    for (let at = 1; at <= 100; at++) some.add({ origin: id('b'), sequence: at }, dots(`a${at}`));
+    const some = new ProgressClaims();
+    for (let at = 1; at <= 100; at++) some.add({ origin: testId('b'), sequence: at }, parseDots(`a${at}`));
     const [entry] = [...some.entries()];
     expect(entry?.steps).toHaveLength(limits.claimStepsMax);
-    expect(some.covered(id('b'), 1, id('a'))).toBe(1);
-    expect(some.covered(id('b'), 50, id('a'))).toBe(1);
-    expect(some.covered(id('b'), 100, id('a'))).toBe(100);
+    expect(some.covered(testId('b'), 1, testId('a'))).toBe(1);
+    expect(some.covered(testId('b'), 50, testId('a'))).toBe(1);
+    expect(some.covered(testId('b'), 100, testId('a'))).toBe(100);
   });
 });
 
@@ -51,33 +51,33 @@ describe('the stable vector', () => {
     const some = claims('a1: a1', 'a2: b5 c1', 'b6: a2 c1', 'c2: a2 b6');
     // Every member has b5, but a does not yet know that b and c do.
     some.settle(members);
-    expect(some.stable.get(id('b'))).toBeUndefined();
+    expect(some.stable.get(testId('b'))).toBeUndefined();
     add(some, 'a3: b6 c2');
     // Now a has the claims b6 and c2. b and c still need them, and a3 too.
     some.settle(members);
-    expect(some.stable.get(id('b'))).toBeUndefined();
+    expect(some.stable.get(testId('b'))).toBeUndefined();
     add(some, 'b7: a3 c2');
     add(some, 'c3: a3 b7');
     some.settle(members);
-    expect(some.stable.get(id('b'))).toBeGreaterThanOrEqual(5);
-    expect(some.stable.get(id('a'))).toBeGreaterThanOrEqual(1);
+    expect(some.stable.get(testId('b'))).toBeGreaterThanOrEqual(5);
+    expect(some.stable.get(testId('a'))).toBeGreaterThanOrEqual(1);
   });
 
   it('the stable vector is blocked by one member without claims until that member is removed', () => {
     const some = claims('a1: b5', 'b6: a1', 'a2: b6', 'b7: a2');
     expect(some.settle(members)).toBe(false);
     expect(some.stable.size).toBe(0);
-    expect(some.settle([id('a'), id('b')])).toBe(true);
-    expect(some.stable.get(id('b'))).toBe(6);
+    expect(some.settle([testId('a'), testId('b')])).toBe(true);
+    expect(some.stable.get(testId('b'))).toBe(6);
   });
 
   it('the stable vector never decreases when a member is added or a vector is restored', () => {
     const some = claims('a1: b5', 'b6: a1', 'a2: b6', 'b7: a2');
-    some.settle([id('a'), id('b')]);
+    some.settle([testId('a'), testId('b')]);
     some.settle(members);
-    some.restore(vector('b3 c9'));
-    expect(some.stable.get(id('b'))).toBe(6);
-    expect(some.stable.get(id('c'))).toBe(9);
+    some.restore(parseVector('b3 c9'));
+    expect(some.stable.get(testId('b'))).toBe(6);
+    expect(some.stable.get(testId('c'))).toBe(9);
   });
 
   it('the stable vector does not advance without members', () => {

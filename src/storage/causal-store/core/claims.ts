@@ -1,7 +1,7 @@
 import { must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { Dot } from './record.ts';
-import { raiseSequence, sequenceOf, type Vector } from './vector.ts';
+import { raiseSequence, sequenceOf, type VersionVector } from './vector.ts';
 
 /** One claim: how many of an origin's records an incarnation had applied. Later steps cover more records. */
 interface Step {
@@ -23,14 +23,14 @@ interface Step {
  *
  * Invariants: a claimer's steps for an origin increase in both numbers; `stable` never decreases.
  */
-export class Claims {
+export class ProgressClaims {
   readonly #steps = new Map<string, Map<string, Step[]>>();
   /** The latest claim of each incarnation. */
   readonly #latest = new Map<string, number>();
   readonly #stable = new Map<string, number>();
 
   /** The records that every member knows every member to have applied. */
-  get stable(): Vector {
+  get stable(): VersionVector {
     return this.#stable;
   }
 
@@ -130,11 +130,11 @@ export class Claims {
     }
   }
 
-  get latestClaims(): Vector {
+  get latestClaims(): VersionVector {
     return this.#latest;
   }
 
-  restore(stable: Vector, latest: Vector = new Map()): void {
+  restore(stable: VersionVector, latest: VersionVector = new Map()): void {
     for (const [origin, sequence] of stable) raiseSequence(this.#stable, origin, sequence);
     for (const [claimer, sequence] of latest) raiseSequence(this.#latest, claimer, sequence);
   }

@@ -1,23 +1,23 @@
 import { limits } from '../limits.ts';
-import type { Effect, Request, RequestResult } from './events.ts';
-import type { Exchange } from './exchange.ts';
-import type { Ledger } from './ledger.ts';
+import type { ReplicaEffect, RequestResult, StoreRequest } from './events.ts';
+import type { PeerReplication } from './exchange.ts';
+import type { JournaledState } from './ledger.ts';
 import type { Dot, StoreRecord, Write } from './record.ts';
-import { Confirmations, WaitingRequests } from './requests.ts';
+import { WaitingRequests, WritesAwaitingCopies } from './requests.ts';
 import type { ApplyResult } from './state.ts';
 import { advanceToken, compactToken } from './tokens.ts';
 import { dotsOf, raiseSequence } from './vector.ts';
 
-export interface ClientsOptions {
-  readonly ledger: Ledger;
-  readonly exchange: Exchange;
+export interface ClientRequestsOptions {
+  readonly ledger: JournaledState;
+  readonly exchange: PeerReplication;
   readonly causalWaitMs: number;
-  readonly emit: (effect: Effect) => void;
+  readonly emit: (effect: ReplicaEffect) => void;
 }
 
 /** A request whose record is not durable yet. */
 interface Writing {
-  readonly request: Request;
+  readonly request: StoreRequest;
   readonly dueMs: number;
 }
 
@@ -29,8 +29,8 @@ interface ViewChanging {
 /**
  * Tracks the requests that wait for a token's dependencies, for the local disk, or for other replicas' disks.
  */
-export class Clients {
-  readonly #options: ClientsOptions;
+export class ClientRequests {
+  readonly #options: ClientRequestsOptions;
   readonly #waits: WaitingRequests;
   /** Writes that wait only for a received snapshot to become durable and be published. */
   readonly #awaitingSnapshot = new WaitingRequests(limits.durableWaitMs);
@@ -38,9 +38,9 @@ export class Clients {
   readonly #writing = new Map<number, Writing>();
   /** Pending membership changes, also by sequence. */
   readonly #viewChanges = new Map<number, ViewChanging>();
-  readonly #confirmations = new Confirmations();
+  readonly #confirmations = new WritesAwaitingCopies();
 
-  constructor(options: ClientsOptions) {
+  constructor(options: ClientRequestsOptions) {
     this.#options = options;
     this.#waits = new WaitingRequests(options.causalWaitMs);
   }
@@ -66,7 +66,7 @@ export class Clients {
     return { kind: 'found', value: write.value, token: seen };
   }
 
-  request(request: Request, nowMs: number, wallMs: number): void {
+  request(request: StoreRequest, nowMs: number, wallMs: number): void {
     if (this.#isReady(request)) this.#execute(request, nowMs, wallMs);
     else if (request.token === 'unknown') this.#respond(request.id, { kind: 'uncovered' });
     else {
@@ -78,7 +78,7 @@ export class Clients {
 
   /** Resumes the requests whose token is now covered. While the disk refuses writes, only reads proceed. */
   covered(nowMs: number, wallMs: number, takesWrites: boolean): void {
-    const isReady = (request: Request): boolean =>
+    const isReady = (request: StoreRequest): boolean =>
       (takesWrites || request.kind === 'get') && this.#isReady(request);
     for (const waits of [this.#awaitingSnapshot, this.#waits]) {
       for (const request of waits.ready(isReady)) this.#execute(request, nowMs, wallMs);
@@ -157,13 +157,13 @@ export class Clients {
     }
   }
 
-  readonly #isReady = (request: Request): boolean => {
+  readonly #isReady = (request: StoreRequest): boolean => {
     const { state, isPublishing } = this.#options.ledger;
     if (request.token === 'unknown' || (isPublishing && request.kind !== 'get')) return false;
     return state.coversAll(request.token);
   };
 
-  #execute(request: Request, nowMs: number, wallMs: number): void {
+  #execute(request: StoreRequest, nowMs: number, wallMs: number): void {
     const token = request.token as readonly Dot[];
     if (request.kind === 'get') {
       this.#respond(request.id, this.read(request.key, token) as RequestResult);

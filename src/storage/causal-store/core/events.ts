@@ -1,9 +1,9 @@
 import type { SnapshotHead } from '../messages.ts';
 import type { Dot } from './record.ts';
-import type { Scan } from './scan.ts';
+import type { SnapshotScan } from './scan.ts';
 
 /** A client's request. The caller chooses `id`, which the response echoes. */
-export type Request = {
+export type StoreRequest = {
   readonly id: unknown;
   readonly key: string;
   /** The records that the client has seen. `unknown` is a foreign token, which is never covered. */
@@ -56,10 +56,10 @@ export interface IncomingSnapshot extends SnapshotHead {
   readonly from: string;
 }
 
-export type Event = Time &
+export type ReplicaEvent = Time &
   (
     | { readonly type: 'start' }
-    | { readonly type: 'request'; readonly request: Request }
+    | { readonly type: 'request'; readonly request: StoreRequest }
     | { readonly type: 'view-change'; readonly change: ViewChange }
     /** This many of the oldest pending appends are durable. */
     | { readonly type: 'durable'; readonly appends: number }
@@ -89,13 +89,13 @@ export type Event = Time &
     /** The transfer broke off or was aborted. */
     | { readonly type: 'snapshot-lost'; readonly incoming: IncomingSnapshot }
     /** An outgoing snapshot transfer has completed or failed. */
-    | { readonly type: 'snapshot-sent'; readonly to: string; readonly scan: Scan }
+    | { readonly type: 'snapshot-sent'; readonly to: string; readonly scan: SnapshotScan }
     /** The scan for the snapshot that replaces the journal has finished or was aborted. */
     | { readonly type: 'journal-scanned' }
     | { readonly type: 'wake' }
   );
 
-export type Effect =
+export type ReplicaEffect =
   /** Appends to the journal, in order. Each append must be reported durable, or the process must end. */
   | { readonly type: 'append'; readonly bytes: Uint8Array }
   | { readonly type: 'answer'; readonly id: unknown; readonly answer: RequestResult }
@@ -105,12 +105,12 @@ export type Effect =
       readonly type: 'send-snapshot';
       readonly to: string;
       readonly head: SnapshotHead;
-      readonly scan: Scan;
+      readonly scan: SnapshotScan;
     }
   /** The peer has sent invalid data. */
   | { readonly type: 'cut-off'; readonly peer: string }
   /** Saves the writes to their own file. The driver confirms with `quarantine-kept`. */
-  | { readonly type: 'quarantine'; readonly quarantine: Quarantine }
+  | { readonly type: 'quarantine'; readonly quarantine: QuarantinedWrites }
   | { readonly type: 'report'; readonly report: Report };
 
 /**
@@ -126,7 +126,7 @@ export interface Quarantined {
 }
 
 /** The writes quarantined when a replica rejoined as this incarnation. */
-export interface Quarantine {
+export interface QuarantinedWrites {
   readonly origin: string;
   readonly writes: readonly Quarantined[];
 }

@@ -10,27 +10,27 @@ import {
   decodeVerdict,
   encodeAck,
   encodePull,
-  type Join,
+  type JoinRequest,
   messageKinds,
-  type Verdict,
+  type VerdictMessage,
 } from '../messages.ts';
 import { decodeRecord } from '../wire.ts';
-import type { Effect, Event } from './events.ts';
+import type { ReplicaEffect, ReplicaEvent } from './events.ts';
 import type { PeerHandshake } from './handshake.ts';
-import { highestStamp, type Ledger } from './ledger.ts';
+import { highestPlausibleStamp, type JournaledState } from './ledger.ts';
 import { nextBatch } from './outgoing.ts';
-import { Peer } from './peer.ts';
-import { Scan } from './scan.ts';
+import { PeerState } from './peer.ts';
+import { SnapshotScan } from './scan.ts';
 import { raiseSequence, sequenceOf } from './vector.ts';
 
-export interface ExchangeOptions {
-  readonly ledger: Ledger;
+export interface PeerReplicationOptions {
+  readonly ledger: JournaledState;
   readonly reception: PeerHandshake;
   readonly antiEntropyMs: number;
   readonly prng: Prng;
-  readonly emit: (effect: Effect) => void;
-  readonly onJoin: (peer: Peer, join: Join) => void;
-  readonly onVerdict: (peer: Peer, verdict: Verdict, nowMs: number) => void;
+  readonly emit: (effect: ReplicaEffect) => void;
+  readonly onJoin: (peer: PeerState, join: JoinRequest) => void;
+  readonly onVerdict: (peer: PeerState, verdict: VerdictMessage, nowMs: number) => void;
 }
 
 /**
@@ -39,23 +39,20 @@ export interface ExchangeOptions {
  * and then pushes its own new ones. A link that is silent for too long counts as cut: the epoch ends, later
  * messages of that epoch are ignored, and the next pull comes one period after contact returns.
  */
-export class Exchange {
-  readonly #options: ExchangeOptions;
-  readonly #peers = new Map<string, Peer>();
-  /**
-   * Local records up to this sequence are sent before they are durable here, because their clients also wait
-   * for copies on peers' disks.
-   */
+export class PeerReplication {
+  readonly #options: PeerReplicationOptions;
+  readonly #peers = new Map<string, PeerState>();
+  /** Local records up to this sequence are sent before they are durable, as clients await their copies. */
   #aheadTo = 0;
   #scans = 0;
   /** The journal refuses appends, so records from peers are dropped and pulled again later. */
   isDiskFull = false;
 
-  constructor(options: ExchangeOptions) {
+  constructor(options: PeerReplicationOptions) {
     this.#options = options;
   }
 
-  get peers(): Iterable<Peer> {
+  get peers(): Iterable<PeerState> {
     return this.#peers.values();
   }
 
@@ -64,14 +61,14 @@ export class Exchange {
     return [...this.#peers.values()].some(({ isOpen }) => isOpen);
   }
 
-  peer(address: string): Peer | undefined {
+  peer(address: string): PeerState | undefined {
     return this.#peers.get(address);
   }
 
-  known(address: string): Peer {
+  known(address: string): PeerState {
     let peer = this.#peers.get(address);
     if (peer === undefined) {
-      peer = new Peer(address);
+      peer = new PeerState(address);
       this.#peers.set(address, peer);
     }
     return peer;
@@ -144,7 +141,7 @@ export class Exchange {
     this.judgeAll();
   }
 
-  greet(peer: Peer): void {
+  greet(peer: PeerState): void {
     this.#options.reception.greet(peer);
   }
 
@@ -152,7 +149,7 @@ export class Exchange {
     for (const peer of this.#peers.values()) this.#options.reception.judge(peer);
   }
 
-  onMessage({ from, kind, payload, nowMs, wallMs }: Extract<Event, { type: 'message' }>): void {
+  onMessage({ from, kind, payload, nowMs, wallMs }: Extract<ReplicaEvent, { type: 'message' }>): void {
     const peer = this.known(from);
     if (!peer.isUp) return;
     try {
@@ -223,26 +220,26 @@ export class Exchange {
   }
 
   /** Sends the whole state, or only the records that a version vector lacks. */
-  #sendSnapshot(peer: Peer, epoch: number, beyond: ReadonlyMap<string, number> | undefined): void {
+  #sendSnapshot(peer: PeerState, epoch: number, beyond: ReadonlyMap<string, number> | undefined): void {
     peer.outgoing = undefined;
     if (!this.canSendSnapshot(peer)) return;
     peer.isSentSnapshot = true;
     this.#scans++;
     const { state, buffers } = this.#options.ledger;
-    const scan = new Scan(state, { beyond, buffers });
+    const scan = new SnapshotScan(state, { beyond, buffers });
     const head = { epoch, isWhole: beyond === undefined };
     this.#options.emit({ type: 'send-snapshot', to: peer.address, head, scan });
   }
 
-  canSendSnapshot(peer: Peer): boolean {
+  canSendSnapshot(peer: PeerState): boolean {
     return !peer.isSentSnapshot && this.#scans < limits.snapshotsMax;
   }
 
-  sendWhole(peer: Peer, epoch: number): void {
+  sendWhole(peer: PeerState, epoch: number): void {
     this.#sendSnapshot(peer, epoch, undefined);
   }
 
-  onSnapshotSent(address: string, scan: Scan): void {
+  onSnapshotSent(address: string, scan: SnapshotScan): void {
     scan.close();
     this.#scans--;
     const peer = this.#peers.get(address);
@@ -259,7 +256,7 @@ export class Exchange {
     return dueMs;
   }
 
-  #receive(peer: Peer, kind: number, payload: Uint8Array, nowMs: number, wallMs: number): void {
+  #receive(peer: PeerState, kind: number, payload: Uint8Array, nowMs: number, wallMs: number): void {
     switch (kind) {
       case messageKinds.greet:
         this.#onGreeting(peer, payload, nowMs);
@@ -289,7 +286,7 @@ export class Exchange {
     }
   }
 
-  #onGreeting(peer: Peer, payload: Uint8Array, nowMs: number): void {
+  #onGreeting(peer: PeerState, payload: Uint8Array, nowMs: number): void {
     const isNew = this.#options.reception.onGreeting(peer, decodeGreeting(payload));
     peer.acknowledged = 0;
     if (isNew) {
@@ -301,7 +298,7 @@ export class Exchange {
     if (!peer.isHealing) peer.pullDueMs = nowMs;
   }
 
-  #onPull(peer: Peer, payload: Uint8Array): void {
+  #onPull(peer: PeerState, payload: Uint8Array): void {
     const { epoch, accepted } = decodePull(payload);
     if (peer.judgement !== 'open' || peer.isSentSnapshot) return;
     const { ledger } = this.#options;
@@ -315,7 +312,7 @@ export class Exchange {
     else peer.outgoing = { epoch, had: accepted, sent, cursor, catchUpEnd: log.end };
   }
 
-  #onRecords(peer: Peer, payload: Uint8Array, nowMs: number, wallMs: number): void {
+  #onRecords(peer: PeerState, payload: Uint8Array, nowMs: number, wallMs: number): void {
     const { ledger, emit } = this.#options;
     const { epoch, wantsAck, records } = decodeRecords(payload);
     if (!peer.isTaken || epoch !== peer.epoch) return;
@@ -330,7 +327,7 @@ export class Exchange {
       if (origin === ledger.own.origin && sequence > ledger.ownSequence) {
         throw new MalformedBytes('A record is said to be of this replica, which never wrote it.');
       }
-      if (stamp > highestStamp(wallMs)) {
+      if (stamp > highestPlausibleStamp(wallMs)) {
         const report = { type: 'stamp-refused', peer: peer.address, stamp } as const;
         if (peer.isReportDue('stamp-refused', nowMs)) emit({ type: 'report', report });
         peer.hasDropped = true;
@@ -347,7 +344,7 @@ export class Exchange {
     if (ledger.intake.undurable === 0) this.#ack(peer);
   }
 
-  #pull(peer: Peer, nowMs: number): void {
+  #pull(peer: PeerState, nowMs: number): void {
     const { ledger, antiEntropyMs, prng, emit } = this.#options;
     if (!peer.takes || peer.hasDropped) {
       peer.epoch++;
@@ -370,7 +367,7 @@ export class Exchange {
     );
   }
 
-  #contact(peer: Peer, nowMs: number): void {
+  #contact(peer: PeerState, nowMs: number): void {
     const { antiEntropyMs, prng } = this.#options;
     const silentMs = peer.silenceMs(nowMs);
     peer.silentSinceMs = undefined;
@@ -385,7 +382,7 @@ export class Exchange {
     peer.pullDueMs = nowMs + antiEntropyMs * periods;
   }
 
-  #ack(peer: Peer): void {
+  #ack(peer: PeerState): void {
     const { ledger } = this.#options;
     const origin = peer.greeting?.origin;
     if (origin === undefined) return;
@@ -396,7 +393,7 @@ export class Exchange {
     this.#send(peer, messageKinds.ack, encodeAck({ origin, sequence }));
   }
 
-  #send(peer: Peer, kind: number, payload: Uint8Array): void {
+  #send(peer: PeerState, kind: number, payload: Uint8Array): void {
     this.#options.emit({ type: 'send', to: peer.address, kind, payload });
   }
 }

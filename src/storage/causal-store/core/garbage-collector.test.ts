@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { claim, opening, write } from '../testing/records.ts';
-import type { Effect } from './events.ts';
+import { claimRecord, incarnationStartRecord, writeRecord } from '../testing/records.ts';
+import type { ReplicaEffect } from './events.ts';
 import { GarbageCollector } from './garbage-collector.ts';
-import { Ledger } from './ledger.ts';
+import { JournaledState } from './ledger.ts';
 
-function collectionWith(...records: Parameters<Ledger['state']['apply']>[0][]) {
-  const ledger = new Ledger({ group: 0, append: () => {} });
+function collectionWith(...records: Parameters<JournaledState['state']['apply']>[0][]) {
+  const ledger = new JournaledState({ group: 0, append: () => {} });
   ledger.state.members.found(['a:1', 'b:1']);
   for (const record of records) ledger.state.apply(record);
-  const reports: Effect[] = [];
+  const reports: ReplicaEffect[] = [];
   return {
     ledger,
     reports,
@@ -18,7 +18,7 @@ function collectionWith(...records: Parameters<Ledger['state']['apply']>[0][]) {
 }
 
 const all = (): string[] => ['a:1', 'b:1'];
-const tombstone = write('a2', { value: undefined });
+const tombstone = writeRecord('a2', { value: undefined });
 
 it('requests progress reports with backoff when tombstone collection stalls and all members are up', () => {
   const { collection } = collectionWith(tombstone);
@@ -31,16 +31,22 @@ it('requests progress reports with backoff when tombstone collection stalls and 
 });
 
 it('requests no claim when there are no tombstones', () => {
-  expect(collectionWith(write('a1')).collection.isStuck(limits.nudgeMsMax, all)).toBe(false);
+  expect(collectionWith(writeRecord('a1')).collection.isStuck(limits.nudgeMsMax, all)).toBe(false);
 });
 
 it('restarts the stall timer when tombstones are collected', () => {
-  const records = [opening('a1'), opening('b1'), tombstone, claim('b2', 'a2'), claim('a3', 'b2')];
+  const records = [
+    incarnationStartRecord('a1'),
+    incarnationStartRecord('b1'),
+    tombstone,
+    claimRecord('b2', 'a2'),
+    claimRecord('a3', 'b2'),
+  ];
   const { collection, ledger, reports } = collectionWith(...records);
   const isStuck = (nowMs: number): boolean => collection.isStuck(nowMs, all);
   expect([isStuck(0), isStuck(limits.nudgeMs - 1)]).toEqual([false, false]);
   collection.settle();
   expect(reports).toEqual([{ type: 'report', report: { type: 'collected', tombstones: 1 } }]);
-  ledger.state.apply(write('b3', { value: undefined, key: 'l' }));
+  ledger.state.apply(writeRecord('b3', { value: undefined, key: 'l' }));
   expect([isStuck(limits.nudgeMs), isStuck(2 * limits.nudgeMs)]).toEqual([false, true]);
 });

@@ -1,21 +1,21 @@
 import { limits } from '../limits.ts';
-import type { Effect } from './events.ts';
-import type { Ledger } from './ledger.ts';
+import type { ReplicaEffect } from './events.ts';
+import type { JournaledState } from './ledger.ts';
 
-export interface CollectionOptions {
-  readonly ledger: Ledger;
-  readonly emit: (effect: Effect) => void;
+export interface GarbageCollectorOptions {
+  readonly ledger: JournaledState;
+  readonly emit: (effect: ReplicaEffect) => void;
 }
 
 /** Collects the data that was kept only for lagging members: tombstones, and records to forward. */
 export class GarbageCollector {
-  readonly #options: CollectionOptions;
+  readonly #options: GarbageCollectorOptions;
   #warnAtMs = 0;
   /** When to force a new round of claims. Undefined while there are no tombstones to collect. */
   #nudgeAtMs: number | undefined;
   #nudgeMs: number = limits.nudgeMs;
 
-  constructor(options: CollectionOptions) {
+  constructor(options: GarbageCollectorOptions) {
     this.#options = options;
   }
 

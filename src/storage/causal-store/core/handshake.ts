@@ -1,20 +1,20 @@
 import { encodeGreeting, encodeVerdict, type Greeting, messageKinds } from '../messages.ts';
-import type { Effect } from './events.ts';
-import type { Ledger } from './ledger.ts';
-import type { Peer } from './peer.ts';
-import { findForgottenClaim, judge, verdictOnPeer } from './peer-admission.ts';
+import type { ReplicaEffect } from './events.ts';
+import type { JournaledState } from './ledger.ts';
+import type { PeerState } from './peer.ts';
+import { findForgottenClaim, judgeGreeting, verdictOnPeer } from './peer-admission.ts';
 
 export interface HandshakeOptions {
-  readonly ledger: Ledger;
-  readonly emit: (effect: Effect) => void;
+  readonly ledger: JournaledState;
+  readonly emit: (effect: ReplicaEffect) => void;
   /** Whether a link to that address is up. */
   readonly isUp: (address: string) => boolean;
 }
 
 /** Exchanges greetings with peers, and tells each whether this replica accepts its records. */
 export class PeerHandshake {
-  readonly #ledger: Ledger;
-  readonly #emit: (effect: Effect) => void;
+  readonly #ledger: JournaledState;
+  readonly #emit: (effect: ReplicaEffect) => void;
   readonly #isThere: (address: string) => boolean;
 
   constructor({ ledger, emit, isUp }: HandshakeOptions) {
@@ -23,7 +23,7 @@ export class PeerHandshake {
     this.#isThere = (address) => address === ledger.own.address || isUp(address);
   }
 
-  greet(peer: Peer): void {
+  greet(peer: PeerState): void {
     const { group, own, state } = this.#ledger;
     const { address, node, start, origin } = own;
     const greeting = { group, address, node, start, origin, applied: state.applied };
@@ -31,7 +31,7 @@ export class PeerHandshake {
   }
 
   /** Handles a greeting. Returns true if it is the first from this incarnation. */
-  onGreeting(peer: Peer, greeting: Greeting | undefined): boolean {
+  onGreeting(peer: PeerState, greeting: Greeting | undefined): boolean {
     if (greeting === undefined || greeting.address !== peer.address) {
       peer.greeting = undefined;
       peer.judgement = 'foreign';
@@ -50,10 +50,10 @@ export class PeerHandshake {
   /**
    * Decides again whether to accept a peer's records, because a membership change may have made it a member.
    */
-  judge(peer: Peer): void {
+  judge(peer: PeerState): void {
     if (!peer.isUp || peer.greeting === undefined) return;
     const before = peer.judgement;
-    peer.judgement = judge(this.#ledger, peer, this.#isThere);
+    peer.judgement = judgeGreeting(this.#ledger, peer, this.#isThere);
     this.#announce(peer);
     if (peer.judgement === before) return;
     const { address, judgement } = peer;
@@ -63,12 +63,12 @@ export class PeerHandshake {
     peer.stopTaking();
   }
 
-  #announce(peer: Peer): void {
+  #announce(peer: PeerState): void {
     const verdict = verdictOnPeer(this.#ledger.state, peer);
     this.#send(peer, messageKinds.verdict, encodeVerdict(verdict));
   }
 
-  #send(peer: Peer, kind: number, payload: Uint8Array): void {
+  #send(peer: PeerState, kind: number, payload: Uint8Array): void {
     this.#emit({ type: 'send', to: peer.address, kind, payload });
   }
 }

@@ -1,15 +1,15 @@
 import { type ByteReader, type ByteWriter, MalformedBytes } from '../../../foundation/std/index.ts';
-import { readSetBy, writeSetBy } from '../messages.ts';
+import { readRegisterWrite, writeRegisterWrite } from '../messages.ts';
 import { readDot, readMember, readSequence, readVector, writeDot, writeVector } from '../wire.ts';
 import type { Member, RegisterWrite } from './members.ts';
 import type { Dot } from './record.ts';
 import type { State } from './state.ts';
-import { raiseSequence, type Vector } from './vector.ts';
+import { raiseSequence, type VersionVector } from './vector.ts';
 
 /** The last part of a snapshot: all of the state except its keys. */
 export interface SnapshotTrailer {
-  readonly applied: Vector;
-  readonly stable: Vector;
+  readonly applied: VersionVector;
+  readonly stable: VersionVector;
   readonly horizon: number;
   readonly stampMax: number;
   readonly members: readonly Member[];
@@ -19,7 +19,7 @@ export interface SnapshotTrailer {
   mergeInto(state: State): void;
 }
 
-export function writeHeader(to: ByteWriter, state: State): void {
+export function writeSnapshotTrailer(to: ByteWriter, state: State): void {
   writeVector(to, state.applied);
   writeVector(to, state.claims.stable);
   writeVector(to, state.claims.latestClaims);
@@ -28,10 +28,10 @@ export function writeHeader(to: ByteWriter, state: State): void {
   writeList(to, [...state.members.all()], ({ address, presence, binding }) => {
     to.text(address);
     to.u8(presence.present ? 1 : 0);
-    writeSetBy(to, presence.by);
+    writeRegisterWrite(to, presence.by);
     to.u8(binding.node === undefined ? 0 : 1);
     if (binding.node !== undefined) to.id(binding.node);
-    writeSetBy(to, binding.by);
+    writeRegisterWrite(to, binding.by);
   });
   writeList(to, [...state.nodes.lives], (incarnation) => {
     to.id(incarnation.origin);
@@ -59,7 +59,7 @@ export function writeHeader(to: ByteWriter, state: State): void {
 }
 
 /** Throws `MalformedBytes`. */
-export function readHeader(reader: ByteReader): SnapshotTrailer {
+export function readSnapshotTrailer(reader: ByteReader): SnapshotTrailer {
   const applied = readVector(reader);
   const stable = readVector(reader);
   const latest = readVector(reader);
@@ -130,7 +130,7 @@ function readList<T>(reader: ByteReader, read: () => T): T[] {
 }
 
 function readSet(reader: ByteReader): RegisterWrite {
-  const by = readSetBy(reader);
+  const by = readRegisterWrite(reader);
   if (by === undefined) throw new MalformedBytes('A register was set by no node.');
   return by;
 }

@@ -1,14 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { forSeeds, shuffled } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
-import { encoded, id, opening, vector, write } from '../testing/records.ts';
-import { Intake } from './intake.ts';
+import {
+  incarnationStartRecord,
+  parseVector,
+  testId,
+  toEncodedRecord,
+  writeRecord,
+} from '../testing/records.ts';
+import { CausalDeliveryQueue } from './intake.ts';
 import type { EncodedRecord } from './record.ts';
 import { State } from './state.ts';
 
 class Taking {
   readonly state = new State();
-  readonly intake = new Intake(this.state);
+  readonly intake = new CausalDeliveryQueue(this.state);
   /** The accepted records, in order. */
   readonly accepted: string[] = [];
 
@@ -19,7 +25,7 @@ class Taking {
   }
 
   write(word: string, after = ''): string {
-    return this.take(encoded(write(word, { after })));
+    return this.take(toEncodedRecord(writeRecord(word, { after })));
   }
 
   /** Marks the oldest `count` accepted records as durable and applies them. */
@@ -48,13 +54,13 @@ describe('a record from a peer', () => {
     const taking = new Taking();
     taking.write('a1');
     taking.write('b1', 'a1');
-    expect(taking.state.applied).toEqual(vector(''));
-    expect(taking.intake.accepted).toEqual(vector('a1 b1'));
+    expect(taking.state.applied).toEqual(parseVector(''));
+    expect(taking.intake.accepted).toEqual(parseVector('a1 b1'));
     expect(taking.intake.undurable).toBe(2);
     taking.durable(1);
-    expect(taking.state.applied).toEqual(vector('a1'));
+    expect(taking.state.applied).toEqual(parseVector('a1'));
     expect(taking.intake.durableEnd).toBe(1);
-    expect([...taking.intake.waiting()].map(({ record }) => record.origin)).toEqual([id('b')]);
+    expect([...taking.intake.waiting()].map(({ record }) => record.origin)).toEqual([testId('b')]);
   });
 
   it('a record is accepted in causal order regardless of arrival order', () => {
@@ -77,7 +83,7 @@ describe('a record from a peer', () => {
   it('a record stops waiting for an abandoned incarnation once its writes are resubmitted', () => {
     const taking = new Taking();
     expect(taking.write('b1', 'a7')).toBe('held');
-    taking.take(encoded(opening('c1', { abandons: [id('a')], handsIn: 1 })));
+    taking.take(toEncodedRecord(incarnationStartRecord('c1', { abandons: [testId('a')], handsIn: 1 })));
     taking.durable(1);
     // Not all of the resubmitted writes that replace it have arrived yet.
     expect(taking.write('d1', 'a7')).toBe('held');
@@ -100,26 +106,28 @@ describe('the buffer of records with missing dependencies', () => {
   it('the buffer of waiting records is bounded in bytes', () => {
     const taking = new Taking();
     const value = 'x'.repeat(1_000_000);
-    const fit = Math.floor(limits.heldBytesMax / encoded(write('a99', { value })).bytes.byteLength);
+    const fit = Math.floor(
+      limits.heldBytesMax / toEncodedRecord(writeRecord('a99', { value })).bytes.byteLength,
+    );
     for (let sequence = 2; sequence < fit + 2; sequence++) {
-      expect(taking.take(encoded(write(`a${sequence}`, { value })))).toBe('held');
+      expect(taking.take(toEncodedRecord(writeRecord(`a${sequence}`, { value })))).toBe('held');
     }
-    expect(taking.take(encoded(write(`a${fit + 2}`, { value })))).toBe('dropped');
+    expect(taking.take(toEncodedRecord(writeRecord(`a${fit + 2}`, { value })))).toBe('dropped');
     taking.write('a1');
-    expect(taking.take(encoded(write(`a${fit + 3}`, { value })))).toBe('held');
+    expect(taking.take(toEncodedRecord(writeRecord(`a${fit + 3}`, { value })))).toBe('held');
   });
 });
 
-describe('Intake', () => {
+describe('CausalDeliveryQueue', () => {
   it('advances the accepted vector after a snapshot and drops held records that it covers', () => {
     const taking = new Taking();
     taking.write('a1');
     taking.durable(1);
     taking.write('b3');
     taking.write('b6');
-    for (let sequence = 1; sequence <= 4; sequence++) taking.state.apply(write(`b${sequence}`));
+    for (let sequence = 1; sequence <= 4; sequence++) taking.state.apply(writeRecord(`b${sequence}`));
     taking.intake.leap();
-    expect(taking.intake.accepted).toEqual(vector('a1 b4'));
+    expect(taking.intake.accepted).toEqual(parseVector('a1 b4'));
     expect(taking.intake.held).toBe(1);
     expect(taking.intake.log.start).toBe(taking.intake.log.end);
     expect(taking.intake.durableEnd).toBe(taking.intake.log.end);
@@ -132,19 +140,19 @@ describe('Intake', () => {
     for (let start = 0; start < limits.originsTakenMax; start++) {
       taking.state.applied.set(start.toString(16).padStart(16, '0'), 1);
     }
-    const intake = new Intake(taking.state);
-    const known = { ...write('a2'), origin: '0'.repeat(16) };
-    expect(intake.take(encoded(write('a1')), () => {})).toBe('dropped');
-    expect(intake.take(encoded(known), () => {})).toBe('accepted');
+    const intake = new CausalDeliveryQueue(taking.state);
+    const known = { ...writeRecord('a2'), origin: '0'.repeat(16) };
+    expect(intake.take(toEncodedRecord(writeRecord('a1')), () => {})).toBe('dropped');
+    expect(intake.take(toEncodedRecord(known), () => {})).toBe('accepted');
   });
 
   it('copies a held record so that it does not retain the buffer of its message', () => {
     const { intake } = new Taking();
-    const whole = Buffer.concat([encoded(write('a2')).bytes, Buffer.alloc(100_000)]);
-    const bytes = whole.subarray(0, encoded(write('a2')).bytes.byteLength);
+    const whole = Buffer.concat([toEncodedRecord(writeRecord('a2')).bytes, Buffer.alloc(100_000)]);
+    const bytes = whole.subarray(0, toEncodedRecord(writeRecord('a2')).bytes.byteLength);
     const taken: EncodedRecord[] = [];
-    intake.take({ record: write('a2'), bytes }, () => {});
-    intake.take(encoded(write('a1')), (each) => taken.push(each));
+    intake.take({ record: writeRecord('a2'), bytes }, () => {});
+    intake.take(toEncodedRecord(writeRecord('a1')), (each) => taken.push(each));
     expect(taken[1]?.bytes).toEqual(new Uint8Array(bytes));
     expect(taken[1]?.bytes.buffer.byteLength).toBeLessThan(10_000);
   });

@@ -1,12 +1,12 @@
 import { assert } from '../../../foundation/std/index.ts';
 import { type BufferLimits, limits } from '../limits.ts';
-import { Log, Queue } from './log.ts';
+import { IndexedQueue, ReplicationLog } from './log.ts';
 import type { Dot, EncodedRecord } from './record.ts';
 import type { State } from './state.ts';
 import { raiseSequence, sequenceOf } from './vector.ts';
 
 /** The outcome of receiving a record from a peer. */
-export type IntakeResult = 'accepted' | 'known' | 'held' | 'dropped';
+export type DeliveryResult = 'accepted' | 'known' | 'held' | 'dropped';
 
 /**
  * Admits records into the state. A record is accepted, in journal order, once all its dependencies are, and
@@ -15,12 +15,12 @@ export type IntakeResult = 'accepted' | 'known' | 'held' | 'dropped';
  * Invariants: `accepted` is causally closed and contains `state.applied`; accepted records that are not
  * applied yet wait in `#undurable`, in order; the buffer of records that wait for dependencies is bounded.
  */
-export class Intake {
+export class CausalDeliveryQueue {
   readonly accepted: Map<string, number>;
-  readonly log: Log;
+  readonly log: ReplicationLog;
   readonly #buffers: BufferLimits;
   readonly #state: State;
-  readonly #undurable = new Queue<EncodedRecord>();
+  readonly #undurable = new IndexedQueue<EncodedRecord>();
   /** The log position after the last durable record. */
   #durableEnd = 0;
   /** Records that arrived before their dependencies, by origin and sequence. */
@@ -31,7 +31,7 @@ export class Intake {
   constructor(state: State, buffers: BufferLimits = limits) {
     this.#state = state;
     this.#buffers = buffers;
-    this.log = new Log({ recordsMax: buffers.logRecordsMax, bytesMax: buffers.logBytesMax });
+    this.log = new ReplicationLog({ recordsMax: buffers.logRecordsMax, bytesMax: buffers.logBytesMax });
     this.accepted = new Map(state.applied);
   }
 
@@ -65,7 +65,7 @@ export class Intake {
    * Takes a record from a peer. Calls `accepted` for it, if it is accepted, and for each held record that it
    * unblocks.
    */
-  take(encoded: EncodedRecord, accepted: (encoded: EncodedRecord) => void): IntakeResult {
+  take(encoded: EncodedRecord, accepted: (encoded: EncodedRecord) => void): DeliveryResult {
     const { record } = encoded;
     const next = sequenceOf(this.accepted, record.origin) + 1;
     if (record.sequence < next) return 'known';
@@ -115,7 +115,7 @@ export class Intake {
     this.#heldRecords = 0;
   }
 
-  #hold(encoded: EncodedRecord): IntakeResult {
+  #hold(encoded: EncodedRecord): DeliveryResult {
     const { origin, sequence } = encoded.record;
     const size = encoded.bytes.byteLength;
     let held = this.#held.get(origin);

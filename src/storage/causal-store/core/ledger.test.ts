@@ -1,12 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { forSeeds, pick } from '../../../foundation/std/testing/index.ts';
-import { dots, encoded, id, opening, vector, write } from '../testing/records.ts';
-import { Ledger } from './ledger.ts';
-import { Scan } from './scan.ts';
+import {
+  incarnationStartRecord,
+  parseDots,
+  parseVector,
+  testId,
+  toEncodedRecord,
+  writeRecord,
+} from '../testing/records.ts';
+import { JournaledState } from './ledger.ts';
+import { SnapshotScan } from './scan.ts';
 import { State } from './state.ts';
 
-const identity = { node: id('1'), start: 1, origin: id('a'), address: 'x:1' };
+const identity = { node: testId('1'), start: 1, origin: testId('a'), address: 'x:1' };
 
 /** Returns the parts of a state that must be a pure function of the applied records. */
 function described(state: State): unknown {
@@ -29,13 +36,13 @@ function described(state: State): unknown {
 class Lived {
   readonly journal: Uint8Array[] = [];
   readonly states: unknown[] = [];
-  readonly ledger = new Ledger({ group: 0, append: (bytes) => this.journal.push(bytes) });
+  readonly ledger = new JournaledState({ group: 0, append: (bytes) => this.journal.push(bytes) });
 
   constructor() {
     this.ledger.begin(identity, ['x:1', 'y:1']);
     this.states.push(described(this.ledger.state));
     this.settle();
-    this.ledger.write(opening('a1', { node: id('1'), address: 'x:1' }));
+    this.ledger.write(incarnationStartRecord('a1', { node: testId('1'), address: 'x:1' }));
     this.settle();
   }
 
@@ -52,13 +59,13 @@ class Lived {
     const sequence = (sequences.get(letter) ?? (letter === 'a' ? 1 : 0)) + 1;
     sequences.set(letter, sequence);
     const value = prng.chance(0.3) ? undefined : `${letter}${sequence}`;
-    const record = write(`${letter}${sequence}`, {
+    const record = writeRecord(`${letter}${sequence}`, {
       key: `k${prng.below(4)}`,
       stamp: prng.below(50),
       value,
     });
     if (letter === 'a') this.ledger.write(record);
-    else this.ledger.take(encoded(record));
+    else this.ledger.take(toEncodedRecord(record));
     this.settle();
   }
 
@@ -69,15 +76,15 @@ class Lived {
   }
 }
 
-function replayed(journal: readonly Uint8Array[]): Ledger {
-  const ledger = new Ledger({ group: 0, append: () => {} });
+function replayed(journal: readonly Uint8Array[]): JournaledState {
+  const ledger = new JournaledState({ group: 0, append: () => {} });
   for (const bytes of journal) ledger.replay(bytes);
   ledger.recovered();
   return ledger;
 }
 
 function chunksOf(state: State): Uint8Array[] {
-  const scan = new Scan(state);
+  const scan = new SnapshotScan(state);
   const chunks: Uint8Array[] = [];
   for (let chunk = scan.next(); chunk !== undefined; chunk = scan.next()) chunks.push(chunk);
   return chunks;
@@ -86,8 +93,8 @@ function chunksOf(state: State): Uint8Array[] {
 function stateOfOthers(): State {
   const state = new State();
   state.members.found(['x:1', 'y:1']);
-  state.apply(opening('d1', { node: id('4'), address: 'y:1' }));
-  state.apply(write('d2', { key: 'k9', stamp: 3 }));
+  state.apply(incarnationStartRecord('d1', { node: testId('4'), address: 'y:1' }));
+  state.apply(writeRecord('d2', { key: 'k9', stamp: 3 }));
   return state;
 }
 
@@ -125,29 +132,29 @@ describe('journal replay', () => {
       lived.settle();
       lived.step(prng, sequences);
       expectPrefixesToAgree(lived);
-      expect(lived.ledger.state.covers({ origin: id('d'), sequence: 2 })).toBe(true);
+      expect(lived.ledger.state.covers({ origin: testId('d'), sequence: 2 })).toBe(true);
     });
   });
 
   it('restores the state and the quarantine after a rejoin under a new identity', () => {
     const lived = new Lived();
-    lived.ledger.write(write('a2', { key: 'mine', stamp: 20 }));
-    lived.ledger.write(write('a3', { key: 'old', stamp: 2 }));
+    lived.ledger.write(writeRecord('a2', { key: 'mine', stamp: 20 }));
+    lived.ledger.write(writeRecord('a3', { key: 'old', stamp: 2 }));
     lived.settle();
     const others = stateOfOthers();
     others.table.horizon = 10;
     lived.stage(chunksOf(others));
-    const becomes = { node: id('2'), start: 1, origin: id('f'), address: 'x:1' };
+    const becomes = { node: testId('2'), start: 1, origin: testId('f'), address: 'x:1' };
     const rejoins = { ...becomes, stamp: 99, leaves: 'o:1' };
     lived.ledger.publish(rejoins);
     lived.settle();
-    lived.ledger.write(write('f3', { key: 'later', stamp: 200 }));
+    lived.ledger.write(writeRecord('f3', { key: 'later', stamp: 200 }));
     lived.settle();
     expectPrefixesToAgree(lived);
     const again = replayed(lived.journal);
-    expect(again.own).toMatchObject({ node: id('2'), origin: id('f') });
+    expect(again.own).toMatchObject({ node: testId('2'), origin: testId('f') });
     expect(again.quarantines.map(({ origin, writes }) => [origin, writes.map(({ key }) => key)])).toEqual([
-      [id('f'), ['old']],
+      [testId('f'), ['old']],
     ]);
     expect(again.state.table.get('mine')?.value).toBe('"a2"');
   });
@@ -155,17 +162,17 @@ describe('journal replay', () => {
 
 it('restores the state from a snapshot taken during writes plus the later entries', () => {
   const lived = new Lived();
-  lived.ledger.write(write('a2', { key: 'k1' }));
+  lived.ledger.write(writeRecord('a2', { key: 'k1' }));
   lived.settle();
   // The snapshot ends with the accepted records that are not yet durable. The journal continues after it.
-  lived.ledger.write(write('a3', { key: 'k2' }));
+  lived.ledger.write(writeRecord('a3', { key: 'k2' }));
   const { intake, state } = lived.ledger;
-  const scan = new Scan(state, { tail: () => intake.waiting() });
+  const scan = new SnapshotScan(state, { tail: () => intake.waiting() });
   const snapshot = [lived.ledger.identityNote(), scan.next() ?? Buffer.alloc(0)];
   lived.settle();
-  lived.ledger.write(write('a4', { key: 'k3' }));
+  lived.ledger.write(writeRecord('a4', { key: 'k3' }));
   lived.settle();
-  const again = new Ledger({ group: 0, append: () => {} });
+  const again = new JournaledState({ group: 0, append: () => {} });
   for (const chunk of snapshot) again.replaySnapshot(chunk);
   for (const bytes of lived.journal.slice(-1)) again.replay(bytes);
   again.recovered();
@@ -175,17 +182,17 @@ it('restores the state from a snapshot taken during writes plus the later entrie
 
 it('issues stamps above every accepted stamp and never below the clock', () => {
   const { ledger } = new Lived();
-  ledger.take(encoded(write('b1', { stamp: 5_000_000 })));
+  ledger.take(toEncodedRecord(writeRecord('b1', { stamp: 5_000_000 })));
   expect(ledger.nextStamp(1)).toBe(5_000_001);
   expect(ledger.nextStamp(10_000)).toBe(10_240_000);
-  expect(ledger.intake.accepted).toEqual(vector('a1 b1'));
-  expect(ledger.state.coversAll(dots('b1'))).toBe(false);
+  expect(ledger.intake.accepted).toEqual(parseVector('a1 b1'));
+  expect(ledger.state.coversAll(parseDots('b1'))).toBe(false);
 });
 
 it('rejects a snapshot with local records that this replica never wrote, and keeps its state', () => {
   const lived = new Lived();
   const liar = stateOfOthers();
-  for (let sequence = 1; sequence <= 7; sequence++) liar.apply(write(`a${sequence}`, { key: 'lie' }));
+  for (let sequence = 1; sequence <= 7; sequence++) liar.apply(writeRecord(`a${sequence}`, { key: 'lie' }));
   lived.ledger.beginStage();
   const stage = (): void => {
     for (const chunk of chunksOf(liar)) lived.ledger.stage(chunk, Number.MAX_SAFE_INTEGER);
@@ -193,8 +200,8 @@ it('rejects a snapshot with local records that this replica never wrote, and kee
   expect(stage).toThrow('more of this replica than it ever wrote');
   lived.ledger.abandonStage();
   lived.settle();
-  lived.ledger.write(write('a2', { key: 'k' }));
+  lived.ledger.write(writeRecord('a2', { key: 'k' }));
   lived.settle();
-  expect(lived.ledger.state.applied).toEqual(vector('a2'));
+  expect(lived.ledger.state.applied).toEqual(parseVector('a2'));
   expect(lived.ledger.state.table.get('lie')).toBeUndefined();
 });

@@ -1,22 +1,22 @@
 import { assert, MalformedBytes, must } from '../../../foundation/std/index.ts';
 import { type BufferLimits, limits } from '../limits.ts';
 import { decodeRecord, encodeRecord } from '../wire.ts';
-import type { Quarantine } from './events.ts';
-import { Intake, type IntakeResult } from './intake.ts';
-import { Queue } from './log.ts';
+import type { QuarantinedWrites } from './events.ts';
+import { CausalDeliveryQueue, type DeliveryResult } from './intake.ts';
+import { IndexedQueue } from './log.ts';
 import {
-  decodeNote,
-  encodeNote,
-  type Identity,
-  isNote,
+  decodeJournalNote,
+  encodeJournalNote,
+  isJournalNote,
   type JournalNote,
   type RejoiningIncarnation,
+  type ReplicaIdentity,
 } from './notes.ts';
 import type { EncodedRecord, StoreRecord, Write } from './record.ts';
-import { rejoin } from './rejoin.ts';
+import { planRejoin } from './rejoin.ts';
 import { emptyStagedSnapshot, type StagedSnapshot, stageChunk } from './scan.ts';
 import { type ApplyResult, State } from './state.ts';
-import { sequenceOf, type Vector } from './vector.ts';
+import { sequenceOf, type VersionVector } from './vector.ts';
 
 /** An entry that has become durable and was applied. */
 export type AppliedEntry =
@@ -28,20 +28,20 @@ export type AppliedEntry =
   | {
       readonly kind: 'published';
       readonly keys: number;
-      readonly quarantine: Quarantine | undefined;
+      readonly quarantine: QuarantinedWrites | undefined;
     }
   | { readonly kind: 'note' };
 
 /** Hooks for tests, called synchronously before a record is applied and after a tombstone is collected. */
-export interface LedgerHooks {
+export interface JournaledStateHooks {
   applying(record: StoreRecord, state: State): void;
   collected(tombstone: Write): void;
 }
 
-export interface LedgerOptions {
+export interface JournaledStateOptions {
   readonly group: number;
   readonly append: (bytes: Uint8Array) => void;
-  readonly watch?: LedgerHooks | undefined;
+  readonly watch?: JournaledStateHooks | undefined;
   readonly buffers?: BufferLimits | undefined;
 }
 
@@ -53,25 +53,25 @@ type Appended = { readonly encoded: EncodedRecord } | { readonly note: JournalNo
  *
  * Invariant: `#appended` holds the entries that the journal has not yet made durable, in order.
  */
-export class Ledger {
+export class JournaledState {
   readonly group: number;
   readonly buffers: BufferLimits;
   readonly #append: (bytes: Uint8Array) => void;
-  readonly #watch: LedgerHooks | undefined;
-  readonly #appended = new Queue<Appended>();
+  readonly #watch: JournaledStateHooks | undefined;
+  readonly #appended = new IndexedQueue<Appended>();
   #state = new State();
-  #intake: Intake;
+  #intake: CausalDeliveryQueue;
   #staged: StagedSnapshot = emptyStagedSnapshot();
-  #identity: Identity | undefined;
+  #identity: ReplicaIdentity | undefined;
   #stampMax = 0;
   #isStaging = false;
-  #quarantines: Quarantine[] = [];
+  #quarantines: QuarantinedWrites[] = [];
   #isPublishing = false;
 
-  constructor({ group, append, watch, buffers = limits }: LedgerOptions) {
+  constructor({ group, append, watch, buffers = limits }: JournaledStateOptions) {
     this.group = group;
     this.buffers = buffers;
-    this.#intake = new Intake(this.#state, buffers);
+    this.#intake = new CausalDeliveryQueue(this.#state, buffers);
     this.#append = append;
     this.#watch = watch;
   }
@@ -80,16 +80,16 @@ export class Ledger {
     return this.#state;
   }
 
-  get intake(): Intake {
+  get intake(): CausalDeliveryQueue {
     return this.#intake;
   }
 
   /** Undefined before the first start of a new disk. */
-  get identity(): Identity | undefined {
+  get identity(): ReplicaIdentity | undefined {
     return this.#identity;
   }
 
-  get own(): Identity {
+  get own(): ReplicaIdentity {
     return must(this.#identity, 'an identity once started');
   }
 
@@ -99,7 +99,7 @@ export class Ledger {
   }
 
   /** Quarantined writes that, according to the journal, are not in a file yet. */
-  get quarantines(): readonly Quarantine[] {
+  get quarantines(): readonly QuarantinedWrites[] {
     return this.#quarantines;
   }
 
@@ -138,11 +138,11 @@ export class Ledger {
   }
 
   /** Accepts a record from a peer. */
-  take(encoded: EncodedRecord): IntakeResult {
+  take(encoded: EncodedRecord): DeliveryResult {
     return this.#intake.take(encoded, this.#accepted);
   }
 
-  begin(identity: Identity, list: readonly string[] | undefined): void {
+  begin(identity: ReplicaIdentity, list: readonly string[] | undefined): void {
     this.#identity = identity;
     this.#note({ note: 'identity', ...identity });
     if (list === undefined) return;
@@ -168,7 +168,7 @@ export class Ledger {
     return header !== undefined;
   }
 
-  #checkOrigins(applied: Vector): void {
+  #checkOrigins(applied: VersionVector): void {
     if (sequenceOf(applied, this.own.origin) > this.ownSequence) {
       throw new MalformedBytes('A snapshot has more of this replica than it ever wrote.');
     }
@@ -206,11 +206,11 @@ export class Ledger {
 
   /** Replays a journal record or note at startup. Throws `MalformedBytes`. */
   replay(bytes: Uint8Array): void {
-    if (!isNote(bytes)) {
+    if (!isJournalNote(bytes)) {
       this.#replayRecord(decodeRecord(bytes).record);
       return;
     }
-    const note = decodeNote(bytes);
+    const note = decodeJournalNote(bytes);
     switch (note.note) {
       case 'identity':
         this.#identity = note;
@@ -235,7 +235,7 @@ export class Ledger {
 
   /** Replays a chunk of the journal's initial snapshot. Throws `MalformedBytes`. */
   replaySnapshot(chunk: Uint8Array): void {
-    if (isNote(chunk)) {
+    if (isJournalNote(chunk)) {
       this.replay(chunk);
       return;
     }
@@ -249,13 +249,13 @@ export class Ledger {
   /** Called when the whole journal has been replayed. */
   recovered(): void {
     this.#staged = emptyStagedSnapshot();
-    this.#intake = new Intake(this.#state, this.buffers);
+    this.#intake = new CausalDeliveryQueue(this.#state, this.buffers);
     this.#stampMax = this.#state.stampMax;
     this.#state.table.onCollected = this.#watch?.collected;
   }
 
   identityNote(): Uint8Array {
-    return encodeNote({ note: 'identity', ...this.own });
+    return encodeJournalNote({ note: 'identity', ...this.own });
   }
 
   readonly #accepted = (encoded: EncodedRecord): void => {
@@ -266,7 +266,7 @@ export class Ledger {
 
   #note(note: JournalNote): void {
     this.#appended.push({ note });
-    this.#append(encodeNote(note));
+    this.#append(encodeJournalNote(note));
   }
 
   #settleNote(note: JournalNote): AppliedEntry {
@@ -306,14 +306,14 @@ export class Ledger {
     must(header, 'the end of a published snapshot').mergeInto(this.#state);
   }
 
-  #rejoin(rejoins: RejoiningIncarnation): Quarantine {
-    const rejoined = rejoin(this.#state, this.#staged, this.own, { ...rejoins, group: this.group });
+  #rejoin(rejoins: RejoiningIncarnation): QuarantinedWrites {
+    const rejoined = planRejoin(this.#state, this.#staged, this.own, { ...rejoins, group: this.group });
     const { node, start, origin, address } = rejoins;
     this.#staged = emptyStagedSnapshot();
     this.#identity = { node, start, origin, address };
     this.#state = rejoined.state;
     this.#state.table.onCollected = this.#watch?.collected;
-    this.#intake = new Intake(this.#state, this.buffers);
+    this.#intake = new CausalDeliveryQueue(this.#state, this.buffers);
     for (const record of rejoined.records) this.#intake.addApplied({ record, bytes: encodeRecord(record) });
     this.#stampMax = this.#state.stampMax;
     const quarantine = { origin, writes: rejoined.quarantined };
@@ -326,6 +326,6 @@ export class Ledger {
 export const stampsPerMs = 1024;
 
 /** The highest plausible stamp. An unset local clock does not make all other stamps implausible. */
-export function highestStamp(wallMs: number): number {
+export function highestPlausibleStamp(wallMs: number): number {
   return (Math.max(wallMs, limits.wallMsMin) + limits.stampAheadMsMax) * stampsPerMs;
 }

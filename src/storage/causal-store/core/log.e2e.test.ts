@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { forSeeds, pick } from '../../../foundation/std/testing/index.ts';
-import { encoded, vector, write } from '../testing/records.ts';
-import { Log, Queue } from './log.ts';
+import { parseVector, toEncodedRecord, writeRecord } from '../testing/records.ts';
+import { IndexedQueue, ReplicationLog } from './log.ts';
 import { sequenceOf } from './vector.ts';
 
 describe('a queue', () => {
   it('keeps item positions stable across pushes and shifts', () => {
     forSeeds(20, (prng) => {
-      const queue = new Queue<string>();
+      const queue = new IndexedQueue<string>();
       let pushed = 0;
       let shifted = 0;
       for (let step = 0; step < 5_000; step++) {
@@ -22,7 +22,7 @@ describe('a queue', () => {
   });
 
   it('throws on access outside its bounds', () => {
-    const queue = new Queue<string>();
+    const queue = new IndexedQueue<string>();
     queue.push('a');
     expect(() => queue.at(1)).toThrow();
     queue.shift();
@@ -36,15 +36,15 @@ const wide = { recordsMax: 1_000, bytesMax: 1_000_000 };
 describe('a log', () => {
   it('finds a position that covers all records a peer lacks, or none if some were dropped', () => {
     forSeeds(100, (prng) => {
-      const log = new Log({ recordsMax: 5 + prng.below(40), bytesMax: 1_000_000 });
+      const log = new ReplicationLog({ recordsMax: 5 + prng.below(40), bytesMax: 1_000_000 });
       const mine = new Map<string, number>();
       for (let count = 0; count < 60; count++) {
         const letter = pick(prng, ['a', 'b', 'c']);
         const sequence = sequenceOf(mine, letter.repeat(16)) + 1;
-        const each = encoded(write(`${letter}${sequence}`));
+        const each = toEncodedRecord(writeRecord(`${letter}${sequence}`));
         mine.set(each.record.origin, sequence);
         log.append(each);
-        if (prng.chance(0.1)) log.trim(vector(`a${prng.below(20)} b${prng.below(20)}`));
+        if (prng.chance(0.1)) log.trim(parseVector(`a${prng.below(20)} b${prng.below(20)}`));
       }
       const theirs = new Map(
         [...mine].map(([origin, sequence]) => [origin, Math.max(0, sequence - prng.below(9))]),
@@ -63,41 +63,44 @@ describe('a log', () => {
   });
 
   it('returns the end position for a peer that is up to date', () => {
-    const log = new Log(wide);
-    log.append(encoded(write('a1')));
-    expect(log.positionFor(vector('a1'), vector('a1 b7'))).toBe(1);
+    const log = new ReplicationLog(wide);
+    log.append(toEncodedRecord(writeRecord('a1')));
+    expect(log.positionFor(parseVector('a1'), parseVector('a1 b7'))).toBe(1);
   });
 
   it('drops the oldest records beyond its record and byte limits', () => {
-    const few = new Log({ recordsMax: 2, bytesMax: 1_000_000 });
-    const small = new Log({ recordsMax: 100, bytesMax: 3 * encoded(write('a1')).bytes.byteLength });
+    const few = new ReplicationLog({ recordsMax: 2, bytesMax: 1_000_000 });
+    const small = new ReplicationLog({
+      recordsMax: 100,
+      bytesMax: 3 * toEncodedRecord(writeRecord('a1')).bytes.byteLength,
+    });
     for (let sequence = 1; sequence <= 5; sequence++) {
-      few.append(encoded(write(`a${sequence}`)));
-      small.append(encoded(write(`a${sequence}`)));
+      few.append(toEncodedRecord(writeRecord(`a${sequence}`)));
+      small.append(toEncodedRecord(writeRecord(`a${sequence}`)));
     }
     expect([few.start, few.end]).toEqual([3, 5]);
     expect([small.start, small.end]).toEqual([2, 5]);
-    expect(few.positionFor(vector('a5'), vector('a2'))).toBeUndefined();
-    expect(few.positionFor(vector('a5'), vector('a3'))).toBe(3);
+    expect(few.positionFor(parseVector('a5'), parseVector('a2'))).toBeUndefined();
+    expect(few.positionFor(parseVector('a5'), parseVector('a3'))).toBe(3);
   });
 
   it('trims only the prefix of records that are stable', () => {
-    const log = new Log(wide);
-    for (const word of ['a1', 'b1', 'a2']) log.append(encoded(write(word)));
-    log.trim(vector('a2'));
+    const log = new ReplicationLog(wide);
+    for (const word of ['a1', 'b1', 'a2']) log.append(toEncodedRecord(writeRecord(word)));
+    log.trim(parseVector('a2'));
     expect(log.start).toBe(1);
-    log.trim(vector('a2 b1'));
+    log.trim(parseVector('a2 b1'));
     expect([log.start, log.end, log.bytes]).toEqual([3, 3, 0]);
   });
 
   it('keeps positions increasing after it is cleared for a snapshot', () => {
-    const log = new Log(wide);
-    log.append(encoded(write('a1')));
+    const log = new ReplicationLog(wide);
+    log.append(toEncodedRecord(writeRecord('a1')));
     log.clear();
-    log.append(encoded(write('a9')));
+    log.append(toEncodedRecord(writeRecord('a9')));
     expect([log.start, log.end]).toEqual([1, 2]);
-    expect(log.positionFor(vector('a9'), vector('a8'))).toBe(1);
-    expect(log.positionFor(vector('a9'), vector('a7'))).toBeUndefined();
+    expect(log.positionFor(parseVector('a9'), parseVector('a8'))).toBe(1);
+    expect(log.positionFor(parseVector('a9'), parseVector('a7'))).toBeUndefined();
   });
 });
 

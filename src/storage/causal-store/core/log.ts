@@ -1,6 +1,6 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { EncodedRecord } from './record.ts';
-import { sequenceOf, type Vector } from './vector.ts';
+import { sequenceOf, type VersionVector } from './vector.ts';
 
 interface Limits {
   readonly recordsMax: number;
@@ -10,16 +10,16 @@ interface Limits {
 /** The log positions of one origin's records. `positions[0]` belongs to the record with sequence `first`. */
 interface Stretch {
   first: number;
-  readonly positions: Queue<number>;
+  readonly positions: IndexedQueue<number>;
 }
 
 /**
  * The latest records in the order of their acceptance here. That order is causal, so a peer that receives it
  * finds each record's dependencies before it. It is bounded: a peer that lags further gets a snapshot.
  */
-export class Log {
+export class ReplicationLog {
   readonly #limits: Limits;
-  readonly #records = new Queue<EncodedRecord>();
+  readonly #records = new IndexedQueue<EncodedRecord>();
   readonly #stretches = new Map<string, Stretch>();
   #bytes = 0;
 
@@ -49,7 +49,7 @@ export class Log {
     const { origin, sequence } = encoded.record;
     let stretch = this.#stretches.get(origin);
     if (stretch === undefined) {
-      stretch = { first: sequence, positions: new Queue() };
+      stretch = { first: sequence, positions: new IndexedQueue() };
       this.#stretches.set(origin, stretch);
     }
     stretch.positions.push(this.#records.end);
@@ -60,7 +60,7 @@ export class Log {
   }
 
   /** Drops the oldest records that every member has. */
-  trim(stable: Vector): void {
+  trim(stable: VersionVector): void {
     for (;;) {
       if (this.#records.size === 0) return;
       const { record } = this.#records.at(this.start);
@@ -73,7 +73,7 @@ export class Log {
    * Returns the log position from which to send to a peer with the version vector `theirs`. Returns undefined
    * if the log no longer has all the records of `mine` that the peer lacks.
    */
-  positionFor(mine: Vector, theirs: Vector): number | undefined {
+  positionFor(mine: VersionVector, theirs: VersionVector): number | undefined {
     let position = this.end;
     for (const [origin, sequence] of mine) {
       const next = sequenceOf(theirs, origin) + 1;
@@ -102,7 +102,7 @@ export class Log {
 }
 
 /** A queue whose items keep their number for as long as they are in it. */
-export class Queue<T> {
+export class IndexedQueue<T> {
   #items: (T | undefined)[] = [];
   #head = 0;
   /** The number of the first item of the array. */

@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { forSeeds, pick, shuffled } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
-import { id, member, opening } from '../testing/records.ts';
-import { isAwaited, isExplicitlyBound, Members } from './members.ts';
-import type { MemberChange, OpeningRecord } from './record.ts';
+import { incarnationStartRecord, memberChangeRecord, testId } from '../testing/records.ts';
+import { isAwaitingFirstStart, isExplicitlyBound, Members } from './members.ts';
+import type { IncarnationStartRecord, MemberChange } from './record.ts';
 
 function changed(
-  changes: readonly (MemberChange | OpeningRecord)[],
+  changes: readonly (MemberChange | IncarnationStartRecord)[],
   list: readonly string[] = [],
 ): Members {
   const members = new Members();
@@ -27,16 +27,22 @@ function present(members: Members): string[] {
   return members.present().map(({ address }) => address);
 }
 
-function randomChange(prng: Prng, sequence: number): MemberChange | OpeningRecord {
+function randomChange(prng: Prng, sequence: number): MemberChange | IncarnationStartRecord {
   const word = `${pick(prng, ['a', 'b', 'c'])}${sequence}`;
   const address = `x:${1 + prng.below(3)}`;
   const stamp = prng.below(6);
-  const node = id(pick(prng, ['1', '2']));
+  const node = testId(pick(prng, ['1', '2']));
   const leaves = prng.chance(0.3) ? `x:${1 + prng.below(3)}` : undefined;
-  if (prng.chance(0.5)) return opening(word, { address, stamp, node, leaves });
+  if (prng.chance(0.5)) return incarnationStartRecord(word, { address, stamp, node, leaves });
   const [isPresent, isNamed] = [prng.chance(0.5), prng.chance(0.5)];
   const rebinds = isPresent && isNamed && prng.chance(0.5);
-  return member(word, { address, stamp, present: isPresent, who: isNamed ? node : undefined, rebinds });
+  return memberChangeRecord(word, {
+    address,
+    stamp,
+    present: isPresent,
+    who: isNamed ? node : undefined,
+    rebinds,
+  });
 }
 
 describe('Members', () => {
@@ -56,28 +62,30 @@ describe('Members', () => {
 
   it('orders members by the initial list, then by join order', () => {
     const joined = [
-      member('a9', { address: 'late:1', present: true, who: id('9') }),
-      member('a5', { address: 'early:1', present: true, who: id('5') }),
+      memberChangeRecord('a9', { address: 'late:1', present: true, who: testId('9') }),
+      memberChangeRecord('a5', { address: 'early:1', present: true, who: testId('5') }),
     ];
     expect(present(changed(joined, ['one:1', 'two:1']))).toEqual(['one:1', 'two:1', 'early:1', 'late:1']);
   });
 
   it('re-adds a removed member on an explicit change but not on a restart', () => {
     const list = ['x:1', 'x:2'];
-    const removed = member('b1', { address: 'x:1', present: false, stamp: 1 });
-    expect(present(changed([removed, opening('a1', { address: 'x:1', stamp: 99 })], list))).toEqual([
-      'x:2',
-    ]);
-    const named = member('b2', { address: 'x:1', present: true, stamp: 2 });
+    const removed = memberChangeRecord('b1', { address: 'x:1', present: false, stamp: 1 });
+    expect(
+      present(changed([removed, incarnationStartRecord('a1', { address: 'x:1', stamp: 99 })], list)),
+    ).toEqual(['x:2']);
+    const named = memberChangeRecord('b2', { address: 'x:1', present: true, stamp: 2 });
     expect(present(changed([removed, named], list))).toEqual(['x:2', 'x:1']);
   });
 
   it('marks a member as awaited until a node opens there, and as formal once it is admitted', () => {
     const listed = changed([], ['x:1']).get('x:1');
-    const opened = changed([opening('a1', { address: 'x:1' })], ['x:1']).get('x:1');
-    const joined = changed([member('b1', { address: 'x:1', present: true, who: id('a') })]).get('x:1');
+    const opened = changed([incarnationStartRecord('a1', { address: 'x:1' })], ['x:1']).get('x:1');
+    const joined = changed([
+      memberChangeRecord('b1', { address: 'x:1', present: true, who: testId('a') }),
+    ]).get('x:1');
     expect(
-      [listed, opened, joined].map((each) => each && [isAwaited(each), isExplicitlyBound(each)]),
+      [listed, opened, joined].map((each) => each && [isAwaitingFirstStart(each), isExplicitlyBound(each)]),
     ).toEqual([
       [true, false],
       [false, false],
@@ -86,25 +94,31 @@ describe('Members', () => {
   });
 
   it("keeps an operator's removal when the address is rebound to another node", () => {
-    const joined = member('b2', { address: 'x:1', present: true, who: id('a'), rebinds: true, stamp: 9 });
-    const removed = member('b1', { address: 'x:1', present: false, stamp: 5 });
+    const joined = memberChangeRecord('b2', {
+      address: 'x:1',
+      present: true,
+      who: testId('a'),
+      rebinds: true,
+      stamp: 9,
+    });
+    const removed = memberChangeRecord('b1', { address: 'x:1', present: false, stamp: 5 });
     for (const changes of [
       [removed, joined],
       [joined, removed],
     ]) {
       const members = changed(changes, ['x:1', 'x:2']);
       expect(present(members)).toEqual(['x:2']);
-      expect(members.get('x:1')?.binding.node).toBe(id('a'));
+      expect(members.get('x:1')?.binding.node).toBe(testId('a'));
     }
     expect(present(changed([joined]))).toEqual([]);
     expect(present(changed([joined], ['x:1', 'x:2']))).toEqual(['x:1', 'x:2']);
   });
 
   it('removes the old address of a node that moves to a new one', () => {
-    const moved = opening('a2', { address: 'new:1', leaves: 'x:1', node: id('a') });
+    const moved = incarnationStartRecord('a2', { address: 'new:1', leaves: 'x:1', node: testId('a') });
     const members = changed([moved], ['x:1', 'x:2']);
     expect(present(members)).toEqual(['x:2', 'new:1']);
-    expect(members.get('new:1')?.binding.node).toBe(id('a'));
+    expect(members.get('new:1')?.binding.node).toBe(testId('a'));
   });
 
   it('limits members and former addresses, but allows a known address to be re-added', () => {
@@ -114,10 +128,10 @@ describe('Members', () => {
     );
     expect(members.hasRoomFor('new:1')).toBe(true);
     for (let index = 0; index <= limits.addressesMax; index++) {
-      members.change(member(`a${index + 1}`, { address: `f${index}:1`, present: false }));
+      members.change(memberChangeRecord(`a${index + 1}`, { address: `f${index}:1`, present: false }));
     }
     expect([members.hasRoomFor('new:1'), members.hasRoomFor('f1:1')]).toEqual([false, true]);
-    members.change(member('b1', { address: 'f1:1', present: true, stamp: 2 ** 40 }));
+    members.change(memberChangeRecord('b1', { address: 'f1:1', present: true, stamp: 2 ** 40 }));
     expect(members.hasRoomFor('f2:1')).toBe(false);
   });
 });

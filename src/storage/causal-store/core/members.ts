@@ -1,5 +1,10 @@
 import { limits } from '../limits.ts';
-import { compareVersions, type MemberChange, type OpeningRecord, type VersionId } from './record.ts';
+import {
+  compareVersions,
+  type IncarnationStartRecord,
+  type MemberChange,
+  type VersionId,
+} from './record.ts';
 
 /**
  * The write that last set a membership register. The higher rank wins, and within a rank the higher version.
@@ -20,15 +25,18 @@ const ranks = {
 
 export const highestRank = 2;
 
-export interface Presence {
+export interface MembershipRegister {
   readonly present: boolean;
   readonly by: RegisterWrite;
 }
 
 /** The membership of an address that was never written. Any write overrides it. */
-const unheardOf: Presence = { present: false, by: { rank: 0, stamp: 0, origin: '', sequence: 0 } };
+const unheardOf: MembershipRegister = {
+  present: false,
+  by: { rank: 0, stamp: 0, origin: '', sequence: 0 },
+};
 
-export interface Binding {
+export interface NodeBinding {
   /**
    * For a member, undefined means that a replica at the address must join first, unless it was in the initial
    * list. For a non-member, it is the removed incarnation, or the node if it was admitted concurrently.
@@ -39,8 +47,8 @@ export interface Binding {
 
 export interface Member {
   readonly address: string;
-  readonly presence: Presence;
-  readonly binding: Binding;
+  readonly presence: MembershipRegister;
+  readonly binding: NodeBinding;
 }
 
 /**
@@ -96,7 +104,7 @@ export class Members {
   }
 
   /** Binds a starting node to its address, which may have changed. */
-  open(opening: OpeningRecord): void {
+  open(opening: IncarnationStartRecord): void {
     const { address, leaves, node } = opening;
     this.#set(registers(address, true, node, leaves === undefined ? 'opening' : 'word', opening));
     if (leaves !== undefined) this.#set(registers(leaves, false, undefined, 'word', opening));
@@ -121,12 +129,12 @@ export class Members {
   }
 }
 
-export function compareSetBy(one: RegisterWrite, two: RegisterWrite): number {
+export function compareRegisterWrites(one: RegisterWrite, two: RegisterWrite): number {
   return one.rank - two.rank || compareVersions(one, two);
 }
 
 function later<R extends { readonly by: RegisterWrite }>(one: R, two: R): R {
-  return compareSetBy(one.by, two.by) > 0 ? one : two;
+  return compareRegisterWrites(one.by, two.by) > 0 ? one : two;
 }
 
 function registers(
@@ -145,7 +153,7 @@ function registers(
 }
 
 /** Whether the member is in the initial list and no node has been bound to it yet. */
-export function isAwaited({ binding }: Member): boolean {
+export function isAwaitingFirstStart({ binding }: Member): boolean {
   return binding.node === undefined && binding.by.rank === ranks.binding.list;
 }
 

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
-import type { Dot, OpeningRecord } from './record.ts';
-import { coversDot, type Vector } from './vector.ts';
+import type { Dot, IncarnationStartRecord } from './record.ts';
+import { coversDot, type VersionVector } from './vector.ts';
 
 interface Incarnation {
   readonly origin: string;
@@ -9,7 +9,7 @@ interface Incarnation {
   readonly stamp: number;
 }
 
-export interface StandInRange {
+export interface ResubmittedRange {
   readonly upTo: number;
   readonly by: Dot;
 }
@@ -18,7 +18,7 @@ export interface StandInRange {
  * Lets the record `by` substitute for records of another origin that may never arrive. A replica that has
  * `by` treats them as applied: those up to a sequence, or all if the origin was abandoned.
  */
-interface StandIn extends StandInRange {
+interface StandIn extends ResubmittedRange {
   readonly isAbandoned: boolean;
 }
 
@@ -32,7 +32,7 @@ export class NodesByIncarnation {
    */
   readonly #standIns = new Map<string, StandIn[]>();
 
-  open({ origin, sequence, node, start, stamp, abandons, vouches, handsIn }: OpeningRecord): void {
+  open({ origin, sequence, node, start, stamp, abandons, vouches, handsIn }: IncarnationStartRecord): void {
     this.addLife({ origin, node, start, stamp });
     const by = { origin, sequence: sequence + handsIn };
     for (const abandoned of abandons) this.abandon(abandoned, by);
@@ -51,7 +51,7 @@ export class NodesByIncarnation {
   }
 
   /** Records that the origin, which may still continue, counts as applied up to the given sequence. */
-  vouch(origin: string, vouch: StandInRange): void {
+  vouch(origin: string, vouch: ResubmittedRange): void {
     this.#add(origin, { ...vouch, isAbandoned: false });
   }
 
@@ -80,7 +80,7 @@ export class NodesByIncarnation {
   }
 
   /** Whether the version vector includes the record with this id, or the records that resubmitted it. */
-  covers(vector: Vector, dot: Dot): boolean {
+  covers(vector: VersionVector, dot: Dot): boolean {
     return coversDot(vector, dot) || this.standInFor(vector, dot) !== dot;
   }
 
@@ -88,7 +88,7 @@ export class NodesByIncarnation {
    * Returns the id of the record that substitutes for `dot`: the last of the records that resubmitted it, if
    * `vector` includes them all, followed transitively. Otherwise returns `dot` itself.
    */
-  standInFor(vector: Vector, dot: Dot): Dot {
+  standInFor(vector: VersionVector, dot: Dot): Dot {
     if (!this.#standIns.has(dot.origin)) return dot;
     let standIn = dot;
     // Each record substitutes for an earlier one. Forged records could form a cycle, so stop at a visited
@@ -103,7 +103,7 @@ export class NodesByIncarnation {
     return standIn;
   }
 
-  #standInsFor(vector: Vector, dot: Dot): Dot[] {
+  #standInsFor(vector: VersionVector, dot: Dot): Dot[] {
     const isThere = coversDot(vector, dot);
     return (this.#standIns.get(dot.origin) ?? [])
       .filter(({ upTo, isAbandoned }) => isAbandoned || (!isThere && upTo >= dot.sequence))
@@ -114,7 +114,7 @@ export class NodesByIncarnation {
     return this.#incarnations.values();
   }
 
-  get vouched(): Iterable<readonly [string, StandInRange]> {
+  get vouched(): Iterable<readonly [string, ResubmittedRange]> {
     return this.#ofKind(false);
   }
 

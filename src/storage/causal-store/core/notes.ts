@@ -5,7 +5,7 @@ import { ByteReader, ByteWriter, MalformedBytes } from '../../../foundation/std/
  * received. Their first bytes are above those of all kinds of record.
  */
 export type JournalNote =
-  | ({ readonly note: 'identity' } & Identity)
+  | ({ readonly note: 'identity' } & ReplicaIdentity)
   | { readonly note: 'list'; readonly addresses: readonly string[] }
   | { readonly note: 'stage-begins' }
   | { readonly note: 'stage'; readonly chunk: Uint8Array }
@@ -14,7 +14,7 @@ export type JournalNote =
   /** The writes quarantined when this incarnation began have been saved to their file. */
   | { readonly note: 'quarantine-kept'; readonly origin: string };
 
-export interface Identity {
+export interface ReplicaIdentity {
   /** The id of the disk: 16 hexadecimal digits, drawn at random when it was first used. */
   readonly node: string;
   readonly start: number;
@@ -23,7 +23,7 @@ export interface Identity {
   readonly address: string;
 }
 
-export interface RejoiningIncarnation extends Identity {
+export interface RejoiningIncarnation extends ReplicaIdentity {
   /** The hybrid logical timestamp of the incarnation's first record. */
   readonly stamp: number;
   /** The disk's address before it moved, if no replica is there any more. */
@@ -41,11 +41,11 @@ const kinds = {
 } as const;
 const writer = new ByteWriter();
 
-export function isNote(bytes: Uint8Array): boolean {
+export function isJournalNote(bytes: Uint8Array): boolean {
   return (bytes[0] ?? 0) >= kinds.identity;
 }
 
-export function encodeNote(note: JournalNote): Uint8Array {
+export function encodeJournalNote(note: JournalNote): Uint8Array {
   switch (note.note) {
     case 'identity':
       writer.u8(kinds.identity);
@@ -78,7 +78,7 @@ export function encodeNote(note: JournalNote): Uint8Array {
   return writer.take();
 }
 
-export function decodeNote(bytes: Uint8Array): JournalNote {
+export function decodeJournalNote(bytes: Uint8Array): JournalNote {
   const reader = new ByteReader(bytes);
   const note = readNote(reader, bytes);
   if (note.note !== 'stage') reader.end();
@@ -112,14 +112,14 @@ function readRejoining(reader: ByteReader): RejoiningIncarnation {
   return { ...identity, stamp, leaves: reader.text() || undefined };
 }
 
-function writeIdentity({ node, start, origin, address }: Identity): void {
+function writeIdentity({ node, start, origin, address }: ReplicaIdentity): void {
   writer.id(node);
   writer.varint(start);
   writer.id(origin);
   writer.text(address);
 }
 
-function readIdentity(reader: ByteReader): Identity {
+function readIdentity(reader: ByteReader): ReplicaIdentity {
   return {
     node: reader.id(),
     start: reader.varint(),

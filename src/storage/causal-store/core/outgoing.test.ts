@@ -1,28 +1,28 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { decodeRecords } from '../messages.ts';
-import { claim, encoded, id, vector, write } from '../testing/records.ts';
+import { claimRecord, parseVector, testId, toEncodedRecord, writeRecord } from '../testing/records.ts';
 import { decodeRecord } from '../wire.ts';
-import { Intake } from './intake.ts';
+import { CausalDeliveryQueue } from './intake.ts';
 import { nextBatch, type OutgoingTransfer } from './outgoing.ts';
 import { State } from './state.ts';
 
-const own = id('a');
+const own = testId('a');
 
 function upTo(aheadTo: number): { aheadTo: number; bytesMax: number } {
   return { aheadTo, bytesMax: limits.batchBytesMax };
 }
 
 /** Returns an intake that has accepted these records, of which the first `durable` are durable. */
-function intakeOf(words: readonly string[], durable: number, value = '1'): Intake {
-  const intake = new Intake(new State());
-  for (const word of words) intake.accept(encoded(write(word, { value })));
+function intakeOf(words: readonly string[], durable: number, value = '1'): CausalDeliveryQueue {
+  const intake = new CausalDeliveryQueue(new State());
+  for (const word of words) intake.accept(toEncodedRecord(writeRecord(word, { value })));
   for (let count = 0; count < durable; count++) intake.nextDurable();
   return intake;
 }
 
 function outgoingTo(theirs: string, catchUpEnd: number): OutgoingTransfer {
-  return { epoch: 3, had: new Map(), sent: vector(theirs), cursor: 0, catchUpEnd };
+  return { epoch: 3, had: new Map(), sent: parseVector(theirs), cursor: 0, catchUpEnd };
 }
 
 function names(message: ReturnType<typeof nextBatch>): readonly string[] | 'nothing' | 'too-far-behind' {
@@ -50,9 +50,9 @@ describe('nextBatch', () => {
   });
 
   it('holds back a claim and all later records until the claim is durable', () => {
-    const intake = new Intake(new State());
-    const records = [write('a1'), claim('a2', ''), write('a3')];
-    for (const record of records) intake.accept(encoded(record));
+    const intake = new CausalDeliveryQueue(new State());
+    const records = [writeRecord('a1'), claimRecord('a2', ''), writeRecord('a3')];
+    for (const record of records) intake.accept(toEncodedRecord(record));
     const outgoing = outgoingTo('', 0);
     expect(names(nextBatch(intake, own, outgoing, upTo(3)))).toEqual(['a1']);
     expect(names(nextBatch(intake, own, outgoing, upTo(3)))).toBe('nothing');
@@ -93,7 +93,7 @@ describe('nextBatch', () => {
 
   it('reports too-far-behind when the position of the peer was trimmed from the log', () => {
     const intake = intakeOf(['a1', 'a2'], 2);
-    intake.log.trim(vector('a1'));
+    intake.log.trim(parseVector('a1'));
     expect(names(nextBatch(intake, own, outgoingTo('', 0), upTo(0)))).toBe('too-far-behind');
   });
 });

@@ -1,12 +1,12 @@
 import { encodeRecords } from '../messages.ts';
-import type { Intake } from './intake.ts';
-import { raiseSequence, sequenceOf, type Vector } from './vector.ts';
+import type { CausalDeliveryQueue } from './intake.ts';
+import { raiseSequence, sequenceOf, type VersionVector } from './vector.ts';
 
 /** A transfer in progress to a peer that has pulled the records it lacks. */
 export interface OutgoingTransfer {
   readonly epoch: number;
   /** The peer's version vector when it pulled. It may have dropped records that were sent since. */
-  readonly had: Vector;
+  readonly had: VersionVector;
   /** The records of each origin that were sent or that the peer already had. */
   readonly sent: Map<string, number>;
   /** The next position of the log to look at. */
@@ -21,7 +21,7 @@ export interface OutgoingTransfer {
  * that records are durable, so neither it nor any later record is sent before it is durable itself.
  */
 export function nextBatch(
-  intake: Intake,
+  intake: CausalDeliveryQueue,
   own: string,
   outgoing: OutgoingTransfer,
   { aheadTo, bytesMax }: { readonly aheadTo: number; readonly bytesMax: number },

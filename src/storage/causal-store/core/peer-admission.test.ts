@@ -1,8 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import type { Greeting, GreetingVerdict, Verdict } from '../messages.ts';
-import { claim, dot, id, member, opening, vector } from '../testing/records.ts';
-import { Peer } from './peer.ts';
-import { findForgottenClaim, judge, mustRejoin, verdictOnPeer } from './peer-admission.ts';
+import type { Greeting, GreetingVerdict, VerdictMessage } from '../messages.ts';
+import {
+  claimRecord,
+  incarnationStartRecord,
+  memberChangeRecord,
+  parseDot,
+  parseVector,
+  testId,
+} from '../testing/records.ts';
+import { PeerState } from './peer.ts';
+import { findForgottenClaim, judgeGreeting, mustRejoin, verdictOnPeer } from './peer-admission.ts';
 import type { StoreRecord } from './record.ts';
 import { State } from './state.ts';
 
@@ -17,8 +24,8 @@ function stateOf(records: readonly StoreRecord[], list: readonly string[] = [x, 
 }
 
 function greetingOf(greeting: Partial<Greeting> = {}): Greeting {
-  const { applied = vector('') } = greeting;
-  return { group: 0, address: x, node: id('a'), start: 1, origin: id('a'), ...greeting, applied };
+  const { applied = parseVector('') } = greeting;
+  return { group: 0, address: x, node: testId('a'), start: 1, origin: testId('a'), ...greeting, applied };
 }
 
 function judged(
@@ -26,15 +33,15 @@ function judged(
   greeting: Greeting | undefined,
   there: readonly string[] = [],
 ): GreetingVerdict {
-  const peer = new Peer(x);
+  const peer = new PeerState(x);
   peer.greeting = greeting;
   peer.forgotten = greeting === undefined ? undefined : findForgottenClaim(state, greeting);
-  return judge({ state, group: 0 }, peer, (address) => there.includes(address));
+  return judgeGreeting({ state, group: 0 }, peer, (address) => there.includes(address));
 }
 
-const opened = opening('a1', { address: x });
-const removed = member('b2', { address: x, present: false, who: id('a'), stamp: 50 });
-const other = greetingOf({ node: id('c'), origin: id('c') });
+const opened = incarnationStartRecord('a1', { address: x });
+const removed = memberChangeRecord('b2', { address: x, present: false, who: testId('a'), stamp: 50 });
+const other = greetingOf({ node: testId('c'), origin: testId('c') });
 
 describe('the judgement of a greeting', () => {
   it.each([
@@ -44,7 +51,7 @@ describe('the judgement of a greeting', () => {
     [
       'is open for the node bound to the address',
       stateOf([opened]),
-      greetingOf({ applied: vector('a1') }),
+      greetingOf({ applied: parseVector('a1') }),
       'open',
     ],
     ['is rejoin for a different node at the address', stateOf([opened]), other, 'rejoin'],
@@ -53,7 +60,7 @@ describe('the judgement of a greeting', () => {
     [
       'is rejoin for a later incarnation of a removed node',
       stateOf([opened, removed]),
-      greetingOf({ origin: id('d') }),
+      greetingOf({ origin: testId('d') }),
       'rejoin',
     ],
     [
@@ -61,7 +68,7 @@ describe('the judgement of a greeting', () => {
       stateOf([
         opened,
         removed,
-        member('b4', { address: x, present: true, who: id('c'), rebinds: true, stamp: 60 }),
+        memberChangeRecord('b4', { address: x, present: true, who: testId('c'), rebinds: true, stamp: 60 }),
       ]),
       other,
       'fenced',
@@ -71,34 +78,38 @@ describe('the judgement of a greeting', () => {
       stateOf([
         opened,
         removed,
-        member('b4', { address: x, present: true, who: id('c'), rebinds: true, stamp: 60 }),
-        opening('c1', { address: x, node: id('c'), stamp: 61 }),
+        memberChangeRecord('b4', { address: x, present: true, who: testId('c'), rebinds: true, stamp: 60 }),
+        incarnationStartRecord('c1', { address: x, node: testId('c'), stamp: 61 }),
       ]),
-      greetingOf({ node: id('c'), origin: id('d'), start: 2 }),
+      greetingOf({ node: testId('c'), origin: testId('d'), start: 2 }),
       'rejoin',
     ],
     [
       'is rejoin once a removed address is re-added',
-      stateOf([opened, removed, member('b3', { address: x, present: true, stamp: 51 })]),
+      stateOf([opened, removed, memberChangeRecord('b3', { address: x, present: true, stamp: 51 })]),
       greetingOf(),
       'rejoin',
     ],
     [
       'is restored for a node that has less than it claimed',
-      stateOf([opened, claim('a4', 'b1')]),
-      greetingOf({ applied: vector('a3 b1') }),
+      stateOf([opened, claimRecord('a4', 'b1')]),
+      greetingOf({ applied: parseVector('a3 b1') }),
       'restored',
     ],
     [
       'is open for a node that has all that it claimed',
-      stateOf([opened, claim('a4', 'b1')]),
-      greetingOf({ applied: vector('a4 b1') }),
+      stateOf([opened, claimRecord('a4', 'b1')]),
+      greetingOf({ applied: parseVector('a4 b1') }),
       'open',
     ],
     [
       'is restored for a node that lacks the claims of its previous incarnation',
-      stateOf([opened, claim('a4', 'b1'), opening('d1', { address: x, node: id('a'), start: 2 })]),
-      greetingOf({ origin: id('d'), start: 2, applied: vector('a3 d1') }),
+      stateOf([
+        opened,
+        claimRecord('a4', 'b1'),
+        incarnationStartRecord('d1', { address: x, node: testId('a'), start: 2 }),
+      ]),
+      greetingOf({ origin: testId('d'), start: 2, applied: parseVector('a3 d1') }),
       'restored',
     ],
   ] as const)('%s', (_, state, greeting, judgement) => {
@@ -107,8 +118,8 @@ describe('the judgement of a greeting', () => {
 });
 
 describe('a node that greets from a new address', () => {
-  const elsewhere = stateOf([opening('a1', { address: y })], [y]);
-  const moved = greetingOf({ origin: id('d'), start: 2, applied: vector('a1 d1') });
+  const elsewhere = stateOf([incarnationStartRecord('a1', { address: y })], [y]);
+  const moved = greetingOf({ origin: testId('d'), start: 2, applied: parseVector('a1 d1') });
 
   it('a moved node is accepted when its old address is not connected', () => {
     expect(judged(elsewhere, moved)).toBe('open');
@@ -119,31 +130,31 @@ describe('a node that greets from a new address', () => {
   });
 
   it('a moved node is judged restored from a backup when it lacks what it claimed', () => {
-    const claimed = stateOf([opening('a1', { address: y }), claim('a2', 'b1')], [y]);
+    const claimed = stateOf([incarnationStartRecord('a1', { address: y }), claimRecord('a2', 'b1')], [y]);
     expect(judged(claimed, moved)).toBe('restored');
   });
 
   it('a moved node is fenced when it was removed at the new address', () => {
-    const out = member('b2', { address: x, present: false, who: id('d'), stamp: 50 });
-    expect(judged(stateOf([opening('a1', { address: y }), out], [y]), moved)).toBe('fenced');
+    const out = memberChangeRecord('b2', { address: x, present: false, who: testId('d'), stamp: 50 });
+    expect(judged(stateOf([incarnationStartRecord('a1', { address: y }), out], [y]), moved)).toBe('fenced');
   });
 });
 
-const own = { node: id('a'), start: 1, origin: id('a'), address: x };
-const letIn = member('b5', { address: x, present: true, who: id('a'), stamp: 50 });
-const later = { rank: 2, stamp: 60, origin: id('c'), sequence: 1 };
+const own = { node: testId('a'), start: 1, origin: testId('a'), address: x };
+const letIn = memberChangeRecord('b5', { address: x, present: true, who: testId('a'), stamp: 50 });
+const later = { rank: 2, stamp: 60, origin: testId('c'), sequence: 1 };
 const earlier = { ...later, stamp: 40 };
 const knowsNothing = { listed: false, presenceBy: undefined, bindingBy: undefined, forgotten: undefined };
 
-function verdict(judgement: GreetingVerdict, rest: Partial<Verdict> = {}): Verdict {
+function verdict(judgement: GreetingVerdict, rest: Partial<VerdictMessage> = {}): VerdictMessage {
   const forgotten = undefined;
   return { judgement, listed: true, presenceBy: earlier, bindingBy: earlier, forgotten, ...rest };
 }
 
-function peerAt(address: string, judgement: GreetingVerdict): Peer {
-  const peer = new Peer(address);
+function peerAt(address: string, judgement: GreetingVerdict): PeerState {
+  const peer = new PeerState(address);
   peer.judgement = judgement;
-  peer.forgotten = dot('a7');
+  peer.forgotten = parseDot('a7');
   return peer;
 }
 
@@ -158,15 +169,15 @@ describe('a verdict', () => {
     ],
     [
       'of restored is ignored by a replica that has the supposedly lost record',
-      stateOf([letIn, claim('a7', 'b1')]),
-      verdict('restored', { forgotten: dot('a7') }),
+      stateOf([letIn, claimRecord('a7', 'b1')]),
+      verdict('restored', { forgotten: parseDot('a7') }),
       false,
       false,
     ],
     [
       'of restored forces a rejoin of a replica that lacks the lost record',
-      stateOf([letIn, claim('a6', 'b1')]),
-      verdict('restored', { forgotten: dot('a7') }),
+      stateOf([letIn, claimRecord('a6', 'b1')]),
+      verdict('restored', { forgotten: parseDot('a7') }),
       false,
       true,
     ],
@@ -175,7 +186,7 @@ describe('a verdict', () => {
     ['of rejoin is obeyed by a non-member', stateOf([removed]), verdict('rejoin'), false, true],
     [
       'of rejoin is obeyed when another node is bound to the local address',
-      stateOf([member('b5', { address: x, present: true, who: id('c') })]),
+      stateOf([memberChangeRecord('b5', { address: x, present: true, who: testId('c') })]),
       verdict('rejoin'),
       false,
       true,
@@ -204,7 +215,7 @@ describe('a verdict', () => {
     ],
     [
       'of rejoin is ignored when it is the peer that must be admitted',
-      stateOf([opened, opening('b1', { address: y })]),
+      stateOf([opened, incarnationStartRecord('b1', { address: y })]),
       verdict('rejoin', knowsNothing),
       false,
       false,
@@ -227,6 +238,6 @@ describe('a verdict', () => {
       judgement: 'rejoin',
       ...knowsNothing,
     });
-    expect(verdictOnPeer(state, peerAt(x, 'restored')).forgotten).toEqual(dot('a7'));
+    expect(verdictOnPeer(state, peerAt(x, 'restored')).forgotten).toEqual(parseDot('a7'));
   });
 });

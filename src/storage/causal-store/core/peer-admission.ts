@@ -1,7 +1,7 @@
-import type { Greeting, GreetingVerdict, Verdict } from '../messages.ts';
-import { compareSetBy, isAwaited, isExplicitlyBound, type Member } from './members.ts';
-import type { Identity } from './notes.ts';
-import type { Peer } from './peer.ts';
+import type { Greeting, GreetingVerdict, VerdictMessage } from '../messages.ts';
+import { compareRegisterWrites, isAwaitingFirstStart, isExplicitlyBound, type Member } from './members.ts';
+import type { ReplicaIdentity } from './notes.ts';
+import type { PeerState } from './peer.ts';
 import type { Dot } from './record.ts';
 import type { State } from './state.ts';
 import { coversDot, sequenceOf } from './vector.ts';
@@ -11,9 +11,9 @@ import { coversDot, sequenceOf } from './vector.ts';
  * have every record that it ever reported as applied, because tombstones may have been collected on the basis
  * of those reports.
  */
-export function judge(
+export function judgeGreeting(
   { state, group }: { readonly state: State; readonly group: number },
-  { address, greeting, forgotten }: Peer,
+  { address, greeting, forgotten }: PeerState,
   /** Whether a replica is connected from that address now. */
   isThere: (address: string) => boolean,
 ): GreetingVerdict {
@@ -23,7 +23,7 @@ export function judge(
     if (member !== undefined && wasRemoved(state, member, greeting)) return 'fenced';
     if (!hasMoved(state, greeting, isThere)) return 'rejoin';
   } else {
-    if (isAwaited(member)) return 'open';
+    if (isAwaitingFirstStart(member)) return 'open';
     if (member.binding.node !== greeting.node) return 'rejoin';
   }
   return forgotten === undefined ? 'open' : 'restored';
@@ -33,7 +33,11 @@ export function judge(
  * A removed replica stays out until it is added again or restarted. This applies to the incarnation that was
  * removed, or to the one it became if it was admitted concurrently.
  */
-function wasRemoved(state: State, { binding }: Member, { node, origin }: Peer['greeting'] & {}): boolean {
+function wasRemoved(
+  state: State,
+  { binding }: Member,
+  { node, origin }: PeerState['greeting'] & {},
+): boolean {
   if (binding.node === origin) return true;
   return binding.node === node && (state.nodes.current(node) ?? origin) === origin;
 }
@@ -45,7 +49,7 @@ function wasRemoved(state: State, { binding }: Member, { node, origin }: Peer['g
  */
 function hasMoved(
   state: State,
-  { node }: Peer['greeting'] & {},
+  { node }: PeerState['greeting'] & {},
   isThere: (at: string) => boolean,
 ): boolean {
   const from = state.members.present().find(({ binding }) => binding.node === node);
@@ -62,7 +66,10 @@ export function findForgottenClaim(state: State, greeting: Greeting): Dot | unde
   return undefined;
 }
 
-export function verdictOnPeer(state: State, { address, judgement = 'foreign', forgotten }: Peer): Verdict {
+export function verdictOnPeer(
+  state: State,
+  { address, judgement = 'foreign', forgotten }: PeerState,
+): VerdictMessage {
   const member = state.members.get(address);
   return {
     judgement,
@@ -78,7 +85,7 @@ export function verdictOnPeer(state: State, { address, judgement = 'foreign', fo
  * newer claim with an older greeting. By causality, a replica that has a claim has every record that it
  * covers.
  */
-export function confirmsLostRecords(state: State, { forgotten }: Verdict): boolean {
+export function confirmsLostRecords(state: State, { forgotten }: VerdictMessage): boolean {
   return forgotten === undefined || !coversDot(state.applied, forgotten);
 }
 
@@ -88,7 +95,7 @@ export function confirmsLostRecords(state: State, { forgotten }: Verdict): boole
  */
 export function isMembershipOneSided(
   ofOther: GreetingVerdict | undefined,
-  byOther: Verdict | undefined,
+  byOther: VerdictMessage | undefined,
 ): boolean {
   return ofOther === 'rejoin' && byOther?.judgement === 'open';
 }
@@ -101,9 +108,9 @@ export function isMembershipOneSided(
  */
 export function mustRejoin(
   state: State,
-  own: Identity,
+  own: ReplicaIdentity,
   other: string,
-  verdict: Verdict,
+  verdict: VerdictMessage,
   isLost: boolean,
 ): boolean {
   if (verdict.judgement === 'restored') return confirmsLostRecords(state, verdict);
@@ -111,11 +118,11 @@ export function mustRejoin(
   const mine = state.members.get(own.address);
   if (mine === undefined || !mine.presence.present) return true;
   // The local state agrees that another node is bound to the address, or that none may be.
-  if (!isAwaited(mine) && mine.binding.node !== own.node) return true;
+  if (!isAwaitingFirstStart(mine) && mine.binding.node !== own.node) return true;
   if (isLost) return true;
   const theirs = state.members.get(other);
-  const isInvited = theirs?.presence.present === true && !isAwaited(theirs);
+  const isInvited = theirs?.presence.present === true && !isAwaitingFirstStart(theirs);
   if (isInvited && !verdict.listed && verdict.presenceBy === undefined) return false;
   if (!isExplicitlyBound(mine)) return true;
-  return verdict.bindingBy !== undefined && compareSetBy(verdict.bindingBy, mine.binding.by) > 0;
+  return verdict.bindingBy !== undefined && compareRegisterWrites(verdict.bindingBy, mine.binding.by) > 0;
 }

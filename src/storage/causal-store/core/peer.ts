@@ -1,10 +1,10 @@
 import { limits } from '../limits.ts';
-import type { Greeting, GreetingVerdict, Verdict } from '../messages.ts';
+import type { Greeting, GreetingVerdict, VerdictMessage } from '../messages.ts';
 import type { OutgoingTransfer } from './outgoing.ts';
 import type { Dot } from './record.ts';
 
 /** This replica's state about one peer. All times are on the local monotonic clock. */
-export class Peer {
+export class PeerState {
   readonly address: string;
   isUp = false;
   /** When a message from the peer last arrived, or undefined if none has in this incarnation. */
@@ -29,7 +29,7 @@ export class Peer {
    * replica.
    */
   judgement: GreetingVerdict | undefined;
-  verdict: Verdict | undefined;
+  verdict: VerdictMessage | undefined;
 
   /** The receiving side: records are accepted only after a pull, and only if they carry this epoch. */
   epoch = 0;

@@ -39,7 +39,7 @@ export interface Write extends RecordHead {
  * A record without a value that says what its origin has applied: its dependencies are those entries of
  * the origin's version vector that have changed since its last claim.
  */
-export interface Claim extends RecordHead {
+export interface ProgressClaim extends RecordHead {
   readonly kind: 'claim';
   /**
    * Whether only other claims were applied since the last claim. No replica responds to such a claim with its
@@ -49,7 +49,7 @@ export interface Claim extends RecordHead {
 }
 
 /** The first record of an incarnation: its identity. Its dependencies are the whole version vector. */
-export interface OpeningRecord extends RecordHead {
+export interface IncarnationStartRecord extends RecordHead {
   readonly kind: 'opening';
   /** The durable identity of the disk: 16 hexadecimal digits. */
   readonly node: string;
@@ -91,7 +91,7 @@ export interface MemberChange extends RecordHead {
 }
 
 /** @internal */
-export type StoreRecord = Write | Claim | OpeningRecord | MemberChange;
+export type StoreRecord = Write | ProgressClaim | IncarnationStartRecord | MemberChange;
 
 /** A record with its wire form, which journal, log and network share. */
 export interface EncodedRecord {

@@ -1,10 +1,10 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { Quarantined } from './events.ts';
-import type { Identity, RejoiningIncarnation } from './notes.ts';
+import type { RejoiningIncarnation, ReplicaIdentity } from './notes.ts';
 import {
   compareVersions,
   type Dot,
-  type OpeningRecord,
+  type IncarnationStartRecord,
   type StoreRecord,
   versionOf,
   type Write,
@@ -31,10 +31,10 @@ export interface RejoinResult {
  *
  * The function is pure, so replaying the journal yields the same records.
  */
-export function rejoin(
+export function planRejoin(
   old: State,
   staged: StagedSnapshot,
-  was: Identity,
+  was: ReplicaIdentity,
   becomes: RejoiningIncarnation & { group: number },
 ): RejoinResult {
   const header = must(staged.header, 'the end of a published snapshot');
@@ -53,7 +53,7 @@ export function rejoin(
   const { origin } = becomes;
   const stampMax = Math.max(becomes.stamp, old.stampMax + 1, header.stampMax + 1);
   const abandons = abandonedBy(old, was, header.applied);
-  const opening: OpeningRecord = {
+  const opening: IncarnationStartRecord = {
     kind: 'opening',
     group: becomes.group,
     origin,
@@ -87,7 +87,7 @@ function surplusOf(old: State, covered: ReadonlyMap<string, number>): Write[] {
 }
 
 /** The local disk's incarnations whose records the others will never get in full. */
-function abandonedBy(old: State, was: Identity, covered: ReadonlyMap<string, number>): string[] {
+function abandonedBy(old: State, was: ReplicaIdentity, covered: ReadonlyMap<string, number>): string[] {
   const abandoned = new Set([was.origin]);
   // If the other replicas lack the record that marked an origin as abandoned, it must be marked again.
   for (const [origin, by] of old.nodes.abandoned) if (!coversDot(covered, by)) abandoned.add(origin);

@@ -1,14 +1,21 @@
 import { assert, type Core, Prng, unreachable } from '../../../foundation/std/index.ts';
 import { type BufferLimits, limits } from '../limits.ts';
 import { messageKinds } from '../messages.ts';
-import { Admission } from './admission.ts';
-import { ClaimSchedule } from './claim-schedule.ts';
-import { Clients } from './clients.ts';
-import type { Effect, Event, IncomingSnapshot, Quarantine, Request, ViewChange } from './events.ts';
-import { Exchange } from './exchange.ts';
+import { ReplicaAdmission } from './admission.ts';
+import { ProgressClaimSchedule } from './claim-schedule.ts';
+import { ClientRequests } from './clients.ts';
+import type {
+  IncomingSnapshot,
+  QuarantinedWrites,
+  ReplicaEffect,
+  ReplicaEvent,
+  StoreRequest,
+  ViewChange,
+} from './events.ts';
+import { PeerReplication } from './exchange.ts';
 import { GarbageCollector } from './garbage-collector.ts';
 import { PeerHandshake } from './handshake.ts';
-import { Ledger, type LedgerHooks } from './ledger.ts';
+import { JournaledState, type JournaledStateHooks } from './ledger.ts';
 import type { MemberChange, StoreRecord } from './record.ts';
 import { dotsOf } from './vector.ts';
 
@@ -24,24 +31,24 @@ export interface ReplicaOptions {
   readonly seed: number;
   /** Returns a new id for a disk or an incarnation: 16 random hexadecimal digits. */
   readonly newId: () => string;
-  readonly watch?: LedgerHooks | undefined;
+  readonly watch?: JournaledStateHooks | undefined;
   readonly buffers?: BufferLimits | undefined;
 }
 
 /**
  * One replica of the causal store. It dispatches client requests, journal events and peer messages to
- * `Ledger` (durable state), `Exchange` (replication), `Admission` (joining), `Clients` (waiting requests),
- * `ClaimSchedule` (when to report the applied vector) and `GarbageCollector` (tombstones and sent records).
+ * `JournaledState` (durable state), `PeerReplication` (with peers), `ReplicaAdmission` (joining),
+ * `ClientRequests`, `ProgressClaimSchedule` (when to report the applied vector) and `GarbageCollector`.
  */
-export class Replica implements Core<Event, Effect> {
+export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   readonly #options: ReplicaOptions;
-  readonly #ledger: Ledger;
-  readonly #exchange: Exchange;
-  readonly #clients: Clients;
-  readonly #claims: ClaimSchedule;
-  readonly #admission: Admission;
+  readonly #ledger: JournaledState;
+  readonly #exchange: PeerReplication;
+  readonly #clients: ClientRequests;
+  readonly #claims: ProgressClaimSchedule;
+  readonly #admission: ReplicaAdmission;
   readonly #collection: GarbageCollector;
-  #effects: Effect[] = [];
+  #effects: ReplicaEffect[] = [];
   #startedAtMs = 0;
   /** The wall-clock time of the current event. */
   #wallMs = 0;
@@ -50,15 +57,15 @@ export class Replica implements Core<Event, Effect> {
   constructor(options: ReplicaOptions) {
     this.#options = options;
     const { group, watch, antiEntropyMs, causalWaitMs, newId, buffers } = options;
-    const emit = (effect: Effect): void => {
+    const emit = (effect: ReplicaEffect): void => {
       this.#effects.push(effect);
     };
     const prng = new Prng(options.seed);
     const append = (bytes: Uint8Array): void => emit({ type: 'append', bytes });
-    const ledger = new Ledger({ group, append, watch, buffers });
+    const ledger = new JournaledState({ group, append, watch, buffers });
     const isUp = (address: string): boolean => this.#exchange.peer(address)?.isUp === true;
     const reception = new PeerHandshake({ ledger, emit, isUp });
-    const exchange = new Exchange({
+    const exchange = new PeerReplication({
       ledger,
       reception,
       antiEntropyMs,
@@ -69,10 +76,10 @@ export class Replica implements Core<Event, Effect> {
     });
     this.#ledger = ledger;
     this.#exchange = exchange;
-    this.#clients = new Clients({ ledger, exchange, causalWaitMs, emit });
-    this.#claims = new ClaimSchedule(ledger);
+    this.#clients = new ClientRequests({ ledger, exchange, causalWaitMs, emit });
+    this.#claims = new ProgressClaimSchedule(ledger);
     this.#collection = new GarbageCollector({ ledger, emit });
-    this.#admission = new Admission({
+    this.#admission = new ReplicaAdmission({
       ledger,
       exchange,
       newId,
@@ -85,15 +92,15 @@ export class Replica implements Core<Event, Effect> {
     });
   }
 
-  get ledger(): Ledger {
+  get ledger(): JournaledState {
     return this.#ledger;
   }
 
-  get exchange(): Exchange {
+  get exchange(): PeerReplication {
     return this.#exchange;
   }
 
-  get clients(): Clients {
+  get clients(): ClientRequests {
     return this.#clients;
   }
 
@@ -130,13 +137,13 @@ export class Replica implements Core<Event, Effect> {
       });
   }
 
-  step(event: Event): readonly Effect[] {
+  step(event: ReplicaEvent): readonly ReplicaEffect[] {
     this.#effects = [];
     this.#dispatch(event);
     return this.#effects;
   }
 
-  #dispatch(event: Event): void {
+  #dispatch(event: ReplicaEvent): void {
     const { nowMs, wallMs } = event;
     this.#wallMs = wallMs;
     switch (event.type) {
@@ -254,7 +261,7 @@ export class Replica implements Core<Event, Effect> {
     this.#effects.push({ type: 'report', report: { type: 'started', node, start, origin } });
   }
 
-  #onRequest(request: Request, nowMs: number): void {
+  #onRequest(request: StoreRequest, nowMs: number): void {
     if (this.#refusing !== undefined && request.kind !== 'get') {
       const answer = { kind: 'refused', why: this.#refusing } as const;
       this.#effects.push({ type: 'answer', id: request.id, answer });
@@ -326,7 +333,7 @@ export class Replica implements Core<Event, Effect> {
     if (record.kind === 'member' && isOwn) this.#admission.applied(record);
   }
 
-  #onPublished(keys: number, quarantine: Quarantine | undefined, nowMs: number): void {
+  #onPublished(keys: number, quarantine: QuarantinedWrites | undefined, nowMs: number): void {
     const hasRejoined = quarantine !== undefined;
     this.#admission.published(keys, hasRejoined);
     if (hasRejoined) {
@@ -341,7 +348,7 @@ export class Replica implements Core<Event, Effect> {
     }
   }
 
-  #quarantine(quarantine: Quarantine): void {
+  #quarantine(quarantine: QuarantinedWrites): void {
     const writes = quarantine.writes.length;
     if (writes === 0) return;
     this.#effects.push({ type: 'quarantine', quarantine });
@@ -388,6 +395,6 @@ export class Replica implements Core<Event, Effect> {
 }
 
 type ContactEvent = Extract<
-  Event,
+  ReplicaEvent,
   { type: 'peer-up' | 'peer-down' | 'peer-silent' | 'peer-heard' | 'peer-behind' | 'paused' }
 >;

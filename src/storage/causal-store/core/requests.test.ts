@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { dots } from '../testing/records.ts';
-import type { Request } from './events.ts';
-import { Confirmations, WaitingRequests } from './requests.ts';
+import { parseDots } from '../testing/records.ts';
+import type { StoreRequest } from './events.ts';
+import { WaitingRequests, WritesAwaitingCopies } from './requests.ts';
 
-function request(id: unknown): Request {
-  return { kind: 'get', id, key: 'k', token: dots('a1') };
+function request(id: unknown): StoreRequest {
+  return { kind: 'get', id, key: 'k', token: parseDots('a1') };
 }
 
 const ids = (requests: readonly { readonly id: unknown }[]): unknown[] => requests.map(({ id }) => id);
@@ -35,7 +35,7 @@ describe('WaitingRequests', () => {
   it('limits the total size of waiting values and frees it as requests leave', () => {
     const waits = new WaitingRequests(50);
     const value = 'x'.repeat(limits.waitingCharactersMax / 2 - 1);
-    const put = (id: number): Request => ({ ...request(id), kind: 'put', value });
+    const put = (id: number): StoreRequest => ({ ...request(id), kind: 'put', value });
     expect([waits.add(put(1), 0), waits.add(put(2), 1), waits.add(put(3), 2)]).toEqual([true, true, false]);
     expect(ids(waits.ready(({ id }) => id === 2))).toEqual([2]);
     expect([waits.add(put(4), 3), waits.add(put(5), 3)]).toEqual([true, false]);
@@ -51,7 +51,7 @@ describe('WaitingRequests', () => {
   });
 });
 
-describe('Confirmations', () => {
+describe('WritesAwaitingCopies', () => {
   const answer = { kind: 'created', token: [], isReplicated: true } as const;
   const writing = (id: number, copies: number, dueMs = 1_000) => ({
     id,
@@ -62,7 +62,7 @@ describe('Confirmations', () => {
   });
 
   it('confirms a write once enough disks have it', () => {
-    const confirmations = new Confirmations();
+    const confirmations = new WritesAwaitingCopies();
     confirmations.add(writing(1, 2));
     confirmations.add(writing(2, 3));
     confirmations.add(writing(3, 2));
@@ -72,7 +72,7 @@ describe('Confirmations', () => {
   });
 
   it('releases writes at their deadline, or all at once on demand', () => {
-    const confirmations = new Confirmations();
+    const confirmations = new WritesAwaitingCopies();
     confirmations.add(writing(1, 2, 100));
     confirmations.add(writing(2, 2, 200));
     expect(confirmations.dueMs).toBe(100);

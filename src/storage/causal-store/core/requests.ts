@@ -1,8 +1,8 @@
 import { limits } from '../limits.ts';
-import type { Request, RequestResult } from './events.ts';
+import type { RequestResult, StoreRequest } from './events.ts';
 
 interface Waiting {
-  readonly request: Request;
+  readonly request: StoreRequest;
   readonly dueMs: number;
 }
 
@@ -24,7 +24,7 @@ export class WaitingRequests {
   }
 
   /** Returns false if too many requests are waiting already. */
-  add(request: Request, nowMs: number): boolean {
+  add(request: StoreRequest, nowMs: number): boolean {
     const size = sizeOf(request);
     const { waitingMax, waitingCharactersMax } = limits;
     if (this.#waiting.length >= waitingMax || this.#characters + size > waitingCharactersMax) return false;
@@ -34,8 +34,8 @@ export class WaitingRequests {
   }
 
   /** Removes and returns the requests that are ready. */
-  ready(isReady: (request: Request) => boolean): Request[] {
-    const ready: Request[] = [];
+  ready(isReady: (request: StoreRequest) => boolean): StoreRequest[] {
+    const ready: StoreRequest[] = [];
     if (this.#waiting.length === 0) return ready;
     this.#waiting = this.#waiting.filter(({ request }) => {
       if (!isReady(request)) return true;
@@ -47,7 +47,7 @@ export class WaitingRequests {
   }
 
   /** Removes the expired requests. All have the same timeout, so they are in deadline order. */
-  expired(nowMs: number): Request[] {
+  expired(nowMs: number): StoreRequest[] {
     let count = 0;
     while (count < this.#waiting.length && (this.#waiting[count] as Waiting).dueMs <= nowMs) count++;
     const expired = this.#waiting.splice(0, count).map(({ request }) => request);
@@ -55,7 +55,7 @@ export class WaitingRequests {
     return expired;
   }
 
-  #taken(requests: readonly Request[]): void {
+  #taken(requests: readonly StoreRequest[]): void {
     for (const request of requests) this.#characters -= sizeOf(request);
   }
 
@@ -64,7 +64,7 @@ export class WaitingRequests {
   }
 }
 
-function sizeOf(request: Request): number {
+function sizeOf(request: StoreRequest): number {
   return request.key.length + (request.kind === 'put' ? request.value.length : 0);
 }
 
@@ -79,7 +79,7 @@ interface Confirming {
 }
 
 /** Writes that are durable here and wait for other disks. */
-export class Confirmations {
+export class WritesAwaitingCopies {
   /**
    * Waiting writes by the number of disks they need, each queue in order of sequence and thus of deadline.
    */

@@ -3,11 +3,19 @@ import type { Prng } from '../../../foundation/std/index.ts';
 import { MalformedBytes } from '../../../foundation/std/index.ts';
 import { forSeeds } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
-import { claim, encoded, id, member, opening, vector, write } from '../testing/records.ts';
-import { emptyStagedSnapshot, Scan, type StagedSnapshot, stageChunk } from './scan.ts';
+import {
+  claimRecord,
+  incarnationStartRecord,
+  memberChangeRecord,
+  parseVector,
+  testId,
+  toEncodedRecord,
+  writeRecord,
+} from '../testing/records.ts';
+import { emptyStagedSnapshot, SnapshotScan, type StagedSnapshot, stageChunk } from './scan.ts';
 import { State } from './state.ts';
 
-function staged(scan: Scan, between: () => void = () => {}): StagedSnapshot {
+function staged(scan: SnapshotScan, between: () => void = () => {}): StagedSnapshot {
   const stage = emptyStagedSnapshot();
   for (;;) {
     const chunk = scan.next();
@@ -47,19 +55,19 @@ function expectEqual(one: State, two: State): void {
 function largeState(): State {
   const state = new State();
   state.members.found(['x:1', 'y:1']);
-  state.apply(opening('a1', { address: 'x:1', abandons: [id('9')] }));
-  state.apply(member('a2', { address: 'z:1', present: true, who: id('c') }));
-  state.apply(claim('b1', 'a2'));
+  state.apply(incarnationStartRecord('a1', { address: 'x:1', abandons: [testId('9')] }));
+  state.apply(memberChangeRecord('a2', { address: 'z:1', present: true, who: testId('c') }));
+  state.apply(claimRecord('b1', 'a2'));
   for (let sequence = 3; sequence < limits.scanEntriesPerTurn * 2.5; sequence++) {
-    state.apply(write(`a${sequence}`, { key: `k${sequence}` }));
+    state.apply(writeRecord(`a${sequence}`, { key: `k${sequence}` }));
   }
   return state;
 }
 
 function changeSomewhere(state: State, prng: Prng): void {
-  const sequence = (state.applied.get(id('a')) ?? 0) + 1;
+  const sequence = (state.applied.get(testId('a')) ?? 0) + 1;
   const key = `k${prng.below(limits.scanEntriesPerTurn * 3)}`;
-  state.apply(write(`a${sequence}`, { key, value: prng.chance(0.3) ? undefined : 'changed' }));
+  state.apply(writeRecord(`a${sequence}`, { key, value: prng.chance(0.3) ? undefined : 'changed' }));
 }
 
 describe('a scan', () => {
@@ -67,7 +75,7 @@ describe('a scan', () => {
     forSeeds(10, (prng) => {
       const state = largeState();
       const copy = stateFrom(
-        staged(new Scan(state), () => {
+        staged(new SnapshotScan(state), () => {
           for (let count = prng.below(300); count > 0; count--) changeSomewhere(state, prng);
         }),
       );
@@ -80,7 +88,7 @@ describe('a scan', () => {
       const state = largeState();
       let rounds = 0;
       const copy = stateFrom(
-        staged(new Scan(state), () => {
+        staged(new SnapshotScan(state), () => {
           const changes = rounds++ < 5 ? limits.scanRestMax * 2 : 10;
           for (let count = changes; count > 0; count--) changeSomewhere(state, prng);
         }),
@@ -92,18 +100,18 @@ describe('a scan', () => {
 
   it('sends only the writes beyond a given vector, plus the full header', () => {
     const state = new State();
-    for (const word of ['a1', 'a2', 'b1']) state.apply(write(word, { key: word }));
-    const { writes, header } = staged(new Scan(state, { beyond: vector('a1') }));
+    for (const word of ['a1', 'a2', 'b1']) state.apply(writeRecord(word, { key: word }));
+    const { writes, header } = staged(new SnapshotScan(state, { beyond: parseVector('a1') }));
     expect(writes.map(({ key }) => key)).toEqual(['a2', 'b1']);
-    expect(header?.applied).toEqual(vector('a2 b1'));
+    expect(header?.applied).toEqual(parseVector('a2 b1'));
   });
 
   it('omits the dependencies of stable writes', () => {
     const state = new State();
-    state.apply(write('a1', { key: 'old', after: 'b7' }));
-    state.apply(write('a2', { key: 'new', after: 'b8' }));
-    state.claims.restore(vector('a1'));
-    const { writes } = staged(new Scan(state));
+    state.apply(writeRecord('a1', { key: 'old', after: 'b7' }));
+    state.apply(writeRecord('a2', { key: 'new', after: 'b8' }));
+    state.claims.restore(parseVector('a1'));
+    const { writes } = staged(new SnapshotScan(state));
     expect(writes.map(({ key, dependencies }) => [key, dependencies.length])).toEqual([
       ['old', 0],
       ['new', 1],
@@ -111,8 +119,8 @@ describe('a scan', () => {
   });
 
   it('ends with the accepted but not yet durable records when it replaces a journal', () => {
-    const tail = [encoded(write('a1')), encoded(write('b1', { after: 'a1' }))];
-    const stage = staged(new Scan(new State(), { tail: () => tail }));
+    const tail = [toEncodedRecord(writeRecord('a1')), toEncodedRecord(writeRecord('b1', { after: 'a1' }))];
+    const stage = staged(new SnapshotScan(new State(), { tail: () => tail }));
     expect(stage.tail.map(({ record }) => record)).toEqual(tail.map(({ record }) => record));
   });
 
@@ -122,28 +130,28 @@ describe('a scan', () => {
       const name = node.toString(16).padStart(16, '0');
       state.nodes.addLife({ origin: name, node: name, start: 1, stamp: node });
     }
-    state.apply(write('a1'));
+    state.apply(writeRecord('a1'));
     const stage = emptyStagedSnapshot();
-    const scan = new Scan(state);
+    const scan = new SnapshotScan(state);
     let chunks = 0;
     for (let chunk = scan.next(); chunk !== undefined; chunk = scan.next()) {
       expect(chunk.byteLength).toBeLessThanOrEqual(limits.snapshotPieceBytes + limits.snapshotChunkBytes);
       expect(stage.header).toBeUndefined();
       stageChunk(stage, chunk);
       // This write comes too late to be included.
-      if (chunks++ === 0) state.apply(write('a2'));
+      if (chunks++ === 0) state.apply(writeRecord('a2'));
     }
     expect(chunks).toBeGreaterThan(1);
     const copy = stateFrom(stage);
-    expect(copy.applied).toEqual(vector('a1'));
+    expect(copy.applied).toEqual(parseVector('a1'));
     expect([...copy.nodes.lives].length).toBe(60_000);
   });
 
   it('respects the chunk size limit when maximum-size values change during the scan', () => {
     const state = new State();
     const change = (key: string, value: string): void => {
-      const sequence = (state.applied.get(id('a')) ?? 0) + 1;
-      state.apply(write(`a${sequence}`, { key, value }));
+      const sequence = (state.applied.get(testId('a')) ?? 0) + 1;
+      state.apply(writeRecord(`a${sequence}`, { key, value }));
     };
     // At three bytes a character this is the largest value. It follows small ones that nearly fill a chunk.
     const largest = '€'.repeat(limits.valueCharactersMax);
@@ -153,7 +161,7 @@ describe('a scan', () => {
     };
     changeAll();
     const stage = emptyStagedSnapshot();
-    const scan = new Scan(state, { buffers: { ...limits, scanEntriesPerTurn: 100 } });
+    const scan = new SnapshotScan(state, { buffers: { ...limits, scanEntriesPerTurn: 100 } });
     let turns = 0;
     for (let chunk = scan.next(); chunk !== undefined; chunk = scan.next()) {
       expect(chunk.byteLength).toBeLessThanOrEqual(limits.snapshotChunkBytesMax);
@@ -165,7 +173,7 @@ describe('a scan', () => {
 
   it('yields no more chunks after it is closed', () => {
     const state = largeState();
-    const scan = new Scan(state);
+    const scan = new SnapshotScan(state);
     scan.next();
     scan.close();
     expect(scan.next()).toBeUndefined();
@@ -175,26 +183,26 @@ describe('a scan', () => {
 describe('stageChunk', () => {
   it.each([
     ['an unknown chunk', () => Buffer.from('02', 'hex')],
-    ['records other than writes', () => chunkWith(encoded(claim('a1', 'b1')).bytes)],
+    ['records other than writes', () => chunkWith(toEncodedRecord(claimRecord('a1', 'b1')).bytes)],
     ['an empty chunk', () => Buffer.alloc(0)],
   ])('refuses %s', (_, chunk) => {
     expect(() => stageChunk(emptyStagedSnapshot(), chunk())).toThrow(MalformedBytes);
   });
 
   it.each([
-    ['a write of another group', write('a1', { group: 1 }), 'another group'],
-    ['a write stamped too far ahead', write('a1', { stamp: 101 }), 'too far ahead'],
+    ['a write of another group', writeRecord('a1', { group: 1 }), 'another group'],
+    ['a write stamped too far ahead', writeRecord('a1', { stamp: 101 }), 'too far ahead'],
     [
       'a member change stamped too far ahead',
-      member('a1', { address: 'x:1', present: true, stamp: 101 }),
+      memberChangeRecord('a1', { address: 'x:1', present: true, stamp: 101 }),
       'too far',
     ],
-    ['an opening stamped too far ahead', opening('a1', { stamp: 101 }), 'too far'],
+    ['an opening stamped too far ahead', incarnationStartRecord('a1', { stamp: 101 }), 'too far'],
   ] as const)('refuses a snapshot from a peer with %s', (_, record, why) => {
     const state = new State();
     state.apply(record);
     state.stampMax = 0;
-    const chunk = new Scan(state).next() ?? Buffer.alloc(0);
+    const chunk = new SnapshotScan(state).next() ?? Buffer.alloc(0);
     expect(() => stageChunk(emptyStagedSnapshot(), chunk)).not.toThrow();
     expect(() => stageChunk(emptyStagedSnapshot(), chunk, { group: 0, stampMax: 100 })).toThrow(why);
   });
@@ -208,8 +216,8 @@ describe('stageChunk', () => {
   });
 
   it('refuses a chunk after the final one', () => {
-    const stage = staged(new Scan(new State()));
-    const more = new Scan(new State()).next() ?? Buffer.alloc(0);
+    const stage = staged(new SnapshotScan(new State()));
+    const more = new SnapshotScan(new State()).next() ?? Buffer.alloc(0);
     expect(() => stageChunk(stage, more)).toThrow(MalformedBytes);
   });
 });

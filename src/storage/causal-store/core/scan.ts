@@ -1,16 +1,16 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../../foundation/std/index.ts';
 import { type BufferLimits, limits } from '../limits.ts';
 import { decodeRecord, encodeRecord } from '../wire.ts';
-import { readHeader, type SnapshotTrailer, writeHeader } from './header.ts';
+import { readSnapshotTrailer, type SnapshotTrailer, writeSnapshotTrailer } from './header.ts';
 import type { EncodedRecord, Write } from './record.ts';
 import type { State } from './state.ts';
-import { coversDot, type Vector } from './vector.ts';
+import { coversDot, type VersionVector } from './vector.ts';
 
 const chunkKinds = { entries: 1, end: 2, endPiece: 3 } as const;
 
-export interface ScanOptions {
+export interface SnapshotScanOptions {
   /** Restricts the scan to the records that this version vector lacks. Without it, everything is scanned. */
-  readonly beyond?: Vector | undefined;
+  readonly beyond?: VersionVector | undefined;
   /** Records that are accepted and not yet applied, for a snapshot that takes the place of a journal. */
   readonly tail?: () => Iterable<EncodedRecord>;
   readonly buffers?: BufferLimits | undefined;
@@ -29,9 +29,9 @@ const scratch = new ByteWriter(4096);
  * cursor are read again. The trailer is built in one step, from the remaining changes and the vector of that
  * moment, so the snapshot equals the state at its end. A long trailer takes several chunks.
  */
-export class Scan {
+export class SnapshotScan {
   readonly #state: State;
-  readonly #beyond: Vector | undefined;
+  readonly #beyond: VersionVector | undefined;
   readonly #tail: () => Iterable<EncodedRecord>;
   readonly #buffers: BufferLimits;
   readonly #writes: Iterator<Write>;
@@ -43,7 +43,7 @@ export class Scan {
   /** The part of the trailer that has not been returned yet. */
   #rest: Uint8Array = nothing;
 
-  constructor(state: State, options: ScanOptions = {}) {
+  constructor(state: State, options: SnapshotScanOptions = {}) {
     this.#state = state;
     this.#beyond = options.beyond;
     this.#tail = options.tail ?? (() => []);
@@ -114,7 +114,7 @@ export class Scan {
     const writer = new ByteWriter();
     for (const key of this.#changed) this.#put(this.#state.table.get(key), writer);
     writer.varint(0);
-    writeHeader(writer, this.#state);
+    writeSnapshotTrailer(writer, this.#state);
     for (const { bytes } of this.#tail()) {
       writer.varint(bytes.byteLength);
       writer.bytes(bytes);
@@ -154,13 +154,13 @@ export function emptyStagedSnapshot(): StagedSnapshot {
 }
 
 /** Limits on a snapshot received from a peer. */
-export interface StageBounds {
+export interface StagedSnapshotLimits {
   readonly group: number;
   readonly stampMax: number;
 }
 
 /** Adds a received chunk to the snapshot. Throws `MalformedBytes`, after which the snapshot is unusable. */
-export function stageChunk(staged: StagedSnapshot, chunk: Uint8Array, bounds?: StageBounds): void {
+export function stageChunk(staged: StagedSnapshot, chunk: Uint8Array, bounds?: StagedSnapshotLimits): void {
   const reader = new ByteReader(chunk);
   if (staged.header !== undefined) throw new MalformedBytes('A snapshot goes on behind its end.');
   if (reader.u8() !== chunkKinds.entries) throw new MalformedBytes('A chunk of a snapshot is unknown.');
@@ -168,7 +168,11 @@ export function stageChunk(staged: StagedSnapshot, chunk: Uint8Array, bounds?: S
 }
 
 /** Returns true if the writes end with a marker, after which other data follows. */
-function stageWrites(staged: StagedSnapshot, reader: ByteReader, bounds: StageBounds | undefined): boolean {
+function stageWrites(
+  staged: StagedSnapshot,
+  reader: ByteReader,
+  bounds: StagedSnapshotLimits | undefined,
+): boolean {
   while (!reader.done) {
     const length = reader.varint();
     if (length === 0) return true;
@@ -183,7 +187,11 @@ function stageWrites(staged: StagedSnapshot, reader: ByteReader, bounds: StageBo
   return false;
 }
 
-function stageEnd(staged: StagedSnapshot, chunk: ByteReader, bounds: StageBounds | undefined): void {
+function stageEnd(
+  staged: StagedSnapshot,
+  chunk: ByteReader,
+  bounds: StagedSnapshotLimits | undefined,
+): void {
   const kind = chunk.u8();
   if (kind !== chunkKinds.end && kind !== chunkKinds.endPiece) {
     throw new MalformedBytes('A chunk of a snapshot is unknown.');
@@ -199,7 +207,7 @@ function stageEnd(staged: StagedSnapshot, chunk: ByteReader, bounds: StageBounds
   const reader = new ByteReader(pieces.length === 1 ? (pieces[0] as Uint8Array) : Buffer.concat(pieces));
   pieces.length = 0;
   if (!stageWrites(staged, reader, bounds)) throw new MalformedBytes('A snapshot has no end.');
-  staged.header = readHeader(reader);
+  staged.header = readSnapshotTrailer(reader);
   if (bounds !== undefined && staged.header.highestStamp > bounds.stampMax) {
     throw new MalformedBytes('A stamp lies too far ahead.');
   }

@@ -1,21 +1,29 @@
 import { describe, expect, it } from 'vitest';
 import { forSeeds, pick } from '../../../foundation/std/testing/index.ts';
-import { claim, dot, dots, id, member, opening, write } from '../testing/records.ts';
+import {
+  claimRecord,
+  incarnationStartRecord,
+  memberChangeRecord,
+  parseDot,
+  parseDots,
+  testId,
+  writeRecord,
+} from '../testing/records.ts';
 import type { Dot, StoreRecord } from './record.ts';
-import { emptyStagedSnapshot, Scan, stageChunk } from './scan.ts';
+import { emptyStagedSnapshot, SnapshotScan, stageChunk } from './scan.ts';
 import { State } from './state.ts';
 import { coversAll, sequenceOf } from './vector.ts';
 
 const records: readonly StoreRecord[] = [
-  opening('a1', { address: 'x:1', stamp: 1 }),
-  write('a2', { key: 'k', stamp: 5 }),
-  write('a3', { key: 'l', stamp: 6, value: undefined }),
-  opening('b1', { address: 'y:1', stamp: 2 }),
-  write('b2', { key: 'k', stamp: 5, after: 'a1' }),
-  claim('b3', 'a2'),
-  member('b4', { address: 'z:1', present: true, who: id('c'), stamp: 8 }),
-  opening('c1', { address: 'z:1', stamp: 9, after: 'b4' }),
-  write('c2', { key: 'l', stamp: 7, after: 'a3' }),
+  incarnationStartRecord('a1', { address: 'x:1', stamp: 1 }),
+  writeRecord('a2', { key: 'k', stamp: 5 }),
+  writeRecord('a3', { key: 'l', stamp: 6, value: undefined }),
+  incarnationStartRecord('b1', { address: 'y:1', stamp: 2 }),
+  writeRecord('b2', { key: 'k', stamp: 5, after: 'a1' }),
+  claimRecord('b3', 'a2'),
+  memberChangeRecord('b4', { address: 'z:1', present: true, who: testId('c'), stamp: 8 }),
+  incarnationStartRecord('c1', { address: 'z:1', stamp: 9, after: 'b4' }),
+  writeRecord('c2', { key: 'l', stamp: 7, after: 'a3' }),
 ];
 
 function described(state: State): unknown {
@@ -23,8 +31,8 @@ function described(state: State): unknown {
     applied: [...state.applied].sort(),
     values: ['k', 'l'].map((key) => state.table.get(key)),
     members: state.members.present(),
-    current: ['a', 'b', 'c'].map((letter) => state.nodes.current(id(letter))),
-    covered: ['a', 'b', 'c'].map((letter) => state.claims.covered(id('b'), 99, id(letter))),
+    current: ['a', 'b', 'c'].map((letter) => state.nodes.current(testId(letter))),
+    covered: ['a', 'b', 'c'].map((letter) => state.claims.covered(testId('b'), 99, testId(letter))),
     stampMax: state.stampMax,
   };
 }
@@ -56,42 +64,42 @@ describe('a state', () => {
 
   it('covers the dots of the records that it has applied', () => {
     const state = new State();
-    state.apply(write('a1'));
-    expect(state.covers(dot('a1'))).toBe(true);
-    expect(state.coversAll(dots('a1 b1'))).toBe(false);
+    state.apply(writeRecord('a1'));
+    expect(state.covers(parseDot('a1'))).toBe(true);
+    expect(state.coversAll(parseDots('a1 b1'))).toBe(false);
     expect(state.coversAll([])).toBe(true);
   });
 
   it('marks nothing as stable until every listed member has opened', () => {
     const state = new State();
     state.members.found(['x:1', 'y:1']);
-    state.apply(opening('a1', { address: 'x:1' }));
-    state.apply(claim('a2', ''));
+    state.apply(incarnationStartRecord('a1', { address: 'x:1' }));
+    state.apply(claimRecord('a2', ''));
     expect(state.settle()).toBe(false);
-    state.apply(opening('b1', { address: 'y:1', after: 'a2' }));
-    state.apply(claim('a3', 'b1'));
-    state.apply(claim('b2', 'a3'));
+    state.apply(incarnationStartRecord('b1', { address: 'y:1', after: 'a2' }));
+    state.apply(claimRecord('a3', 'b1'));
+    state.apply(claimRecord('b2', 'a3'));
     expect(state.settle()).toBe(true);
-    expect(sequenceOf(state.claims.stable, id('a'))).toBeGreaterThanOrEqual(2);
+    expect(sequenceOf(state.claims.stable, testId('a'))).toBeGreaterThanOrEqual(2);
   });
 
   it('drops the claims of a removed replica, whether the claim or the removal arrives first', () => {
-    const removal = member('b1', { address: 'x:1', present: false, who: id('a') });
+    const removal = memberChangeRecord('b1', { address: 'x:1', present: false, who: testId('a') });
     for (const isLate of [false, true]) {
       const state = new State();
-      state.apply(opening('a1', { address: 'x:1', node: id('1'), after: 'c1' }));
+      state.apply(incarnationStartRecord('a1', { address: 'x:1', node: testId('1'), after: 'c1' }));
       if (isLate) state.apply(removal);
-      state.apply(claim('a2', 'c2'));
+      state.apply(claimRecord('a2', 'c2'));
       if (!isLate) state.apply(removal);
       expect([...state.claims.entries()]).toEqual([]);
-      expect(state.claims.latest(id('a'))).toBe(2);
+      expect(state.claims.latest(testId('a'))).toBe(2);
     }
   });
 
   it('drops the claims of ended incarnations in any order but keeps their latest sequence', () => {
-    const node = id('1');
-    const first = [opening('a1', { node, start: 1 }), claim('a2', 'b1')];
-    const second = opening('c1', { node, start: 2 });
+    const node = testId('1');
+    const first = [incarnationStartRecord('a1', { node, start: 1 }), claimRecord('a2', 'b1')];
+    const second = incarnationStartRecord('c1', { node, start: 2 });
     const orders = [
       [...first, second],
       [first[0] as StoreRecord, second, first[1] as StoreRecord],
@@ -99,13 +107,13 @@ describe('a state', () => {
     for (const order of orders) {
       const state = new State();
       for (const record of order) state.apply(record);
-      expect([...state.claims.entries()].map(({ claimer }) => claimer)).not.toContain(id('a'));
-      expect(state.claims.latest(id('a'))).toBe(2);
+      expect([...state.claims.entries()].map(({ claimer }) => claimer)).not.toContain(testId('a'));
+      expect(state.claims.latest(testId('a'))).toBe(2);
       const staged = emptyStagedSnapshot();
-      stageChunk(staged, new Scan(state).next() ?? Buffer.alloc(0));
+      stageChunk(staged, new SnapshotScan(state).next() ?? Buffer.alloc(0));
       const copy = new State();
       staged.header?.mergeInto(copy);
-      expect(copy.claims.latest(id('a'))).toBe(2);
+      expect(copy.claims.latest(testId('a'))).toBe(2);
     }
   });
 
@@ -120,13 +128,13 @@ describe('a state', () => {
         const origin = start.toString(16).padStart(16, '0');
         const address = `${start % 3}:1`;
         state.apply({
-          ...opening('a1', { node: nodeOf(start), address, start, stamp: start }),
+          ...incarnationStartRecord('a1', { node: nodeOf(start), address, start, stamp: start }),
           origin,
           dependencies: [...dependencies],
         });
         dependencies.push({ origin, sequence: 1 });
       }
-      return new Scan(state).next()?.byteLength ?? 0;
+      return new SnapshotScan(state).next()?.byteLength ?? 0;
     };
     expect(bytesAfter(800) / bytesAfter(400)).toBeLessThan(2.1);
   });

@@ -1,8 +1,8 @@
-import { Claims } from './claims.ts';
+import { ProgressClaims } from './claims.ts';
 import { Members } from './members.ts';
 import { NodesByIncarnation } from './nodes.ts';
 import type { Dot, StoreRecord } from './record.ts';
-import { Table } from './table.ts';
+import { KeyTable } from './table.ts';
 import { raiseSequence } from './vector.ts';
 
 /** The effect of applying a record on its key. */
@@ -21,10 +21,10 @@ const untouched: ApplyResult = { existed: false };
  */
 export class State {
   readonly applied = new Map<string, number>();
-  readonly table = new Table();
+  readonly table = new KeyTable();
   readonly members = new Members();
   readonly nodes = new NodesByIncarnation();
-  readonly claims = new Claims();
+  readonly claims = new ProgressClaims();
   /** The highest hybrid logical timestamp of any record. */
   stampMax = 0;
 

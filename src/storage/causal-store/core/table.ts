@@ -2,7 +2,7 @@ import { compareVersions, type VersionId, versionOf, type Write } from './record
 import type { Page } from './sorted-keys.ts';
 import { SortedKeys } from './sorted-keys.ts';
 import { TombstoneIndex } from './tombstone-index.ts';
-import type { Vector } from './vector.ts';
+import type { VersionVector } from './vector.ts';
 
 /**
  * The winning write of each key, which is a tombstone for a delete.
@@ -10,7 +10,7 @@ import type { Vector } from './vector.ts';
  * Invariants: a key's write has the highest version applied; a tombstone is removed only when no replica can
  * send an older version of its key; `live` lists the keys with a value, in order.
  */
-export class Table {
+export class KeyTable {
   readonly #writes = new Map<string, Write>();
   readonly #live = new SortedKeys();
   readonly #tombstoneIndex = new TombstoneIndex(
@@ -73,7 +73,7 @@ export class Table {
    * Removes the tombstones that every member is known to have. It removes none during a scan, whose reader
    * may already have the deleted value and would never learn of the delete.
    */
-  collect(stable: Vector): number {
+  collect(stable: VersionVector): number {
     if (this.#observers.size > 0) return 0;
     const tombstones = this.#tombstoneIndex.take(stable);
     for (const tombstone of tombstones) {

@@ -1,48 +1,54 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { forSeeds, pick } from '../../../foundation/std/testing/index.ts';
-import { dot, dots, id } from '../testing/records.ts';
-import { Claims } from './claims.ts';
+import { parseDot, parseDots, testId } from '../testing/records.ts';
+import { ProgressClaims } from './claims.ts';
 import type { Dot } from './record.ts';
 import { advanceToken, compactToken } from './tokens.ts';
-import { coversAll, dotsOf, raiseSequence, sequenceOf, type Vector } from './vector.ts';
+import { coversAll, dotsOf, raiseSequence, sequenceOf, type VersionVector } from './vector.ts';
 
 describe('advancing a token by a record', () => {
   it('advancing a token keeps the entries that the record does not dominate', () => {
-    expect(advanceToken(new Claims(), dots('a3 b2'), dot('c1'), [])).toEqual(dots('c1 a3 b2'));
+    expect(advanceToken(new ProgressClaims(), parseDots('a3 b2'), parseDot('c1'), [])).toEqual(
+      parseDots('c1 a3 b2'),
+    );
   });
 
   it('advancing a token drops the entries that the record depends on', () => {
-    expect(advanceToken(new Claims(), dots('a3 b2'), dot('c1'), dots('a3'))).toEqual(dots('c1 b2'));
-    expect(advanceToken(new Claims(), dots('a3'), dot('c1'), dots('a2'))).toEqual(dots('c1 a3'));
+    expect(advanceToken(new ProgressClaims(), parseDots('a3 b2'), parseDot('c1'), parseDots('a3'))).toEqual(
+      parseDots('c1 b2'),
+    );
+    expect(advanceToken(new ProgressClaims(), parseDots('a3'), parseDot('c1'), parseDots('a2'))).toEqual(
+      parseDots('c1 a3'),
+    );
   });
 
   it("a token drops entries that a record's origin claimed before the record, not after it", () => {
-    const claims = new Claims();
-    claims.add(dot('c2'), dots('a3'));
-    claims.add(dot('c9'), dots('b2'));
-    expect(advanceToken(claims, dots('a3 b2'), dot('c5'), [])).toEqual(dots('c5 b2'));
-    expect(advanceToken(claims, dots('a4'), dot('c5'), [])).toEqual(dots('c5 a4'));
+    const claims = new ProgressClaims();
+    claims.add(parseDot('c2'), parseDots('a3'));
+    claims.add(parseDot('c9'), parseDots('b2'));
+    expect(advanceToken(claims, parseDots('a3 b2'), parseDot('c5'), [])).toEqual(parseDots('c5 b2'));
+    expect(advanceToken(claims, parseDots('a4'), parseDot('c5'), [])).toEqual(parseDots('c5 a4'));
   });
 
   it('a token replaces an older entry of the same origin and ignores a covered record', () => {
-    const claims = new Claims();
-    claims.add(dot('a7'), dots('c5'));
-    expect(advanceToken(claims, dots('c3'), dot('c5'), [])).toEqual(dots('c5'));
-    expect(advanceToken(claims, dots('a8'), dot('c5'), [])).toEqual(dots('a8'));
-    expect(advanceToken(claims, dots('a6'), dot('c5'), [])).toEqual(dots('c5 a6'));
-    expect(advanceToken(claims, dots('c5'), dot('c5'), [])).toEqual(dots('c5'));
-    expect(advanceToken(claims, [], dot('c5'), [])).toEqual(dots('c5'));
+    const claims = new ProgressClaims();
+    claims.add(parseDot('a7'), parseDots('c5'));
+    expect(advanceToken(claims, parseDots('c3'), parseDot('c5'), [])).toEqual(parseDots('c5'));
+    expect(advanceToken(claims, parseDots('a8'), parseDot('c5'), [])).toEqual(parseDots('a8'));
+    expect(advanceToken(claims, parseDots('a6'), parseDot('c5'), [])).toEqual(parseDots('c5 a6'));
+    expect(advanceToken(claims, parseDots('c5'), parseDot('c5'), [])).toEqual(parseDots('c5'));
+    expect(advanceToken(claims, [], parseDot('c5'), [])).toEqual(parseDots('c5'));
   });
 });
 
 /** A model of what each replica has applied, of all records, and of each record's causal closure. */
 class History {
-  readonly claims = new Claims();
+  readonly claims = new ProgressClaims();
   /** The causal closure of each record, by origin. */
   readonly #closures = new Map<string, Map<string, number>[]>();
   readonly #applied = new Map<string, Map<string, number>>();
-  readonly origins = ['a', 'b', 'c', 'd'].map(id);
+  readonly origins = ['a', 'b', 'c', 'd'].map(testId);
 
   constructor() {
     for (const origin of this.origins) {
@@ -55,11 +61,11 @@ class History {
     return this.#applied.get(origin) as Map<string, number>;
   }
 
-  closure({ origin, sequence }: Dot): Vector {
+  closure({ origin, sequence }: Dot): VersionVector {
     return this.#closures.get(origin)?.[sequence - 1] ?? new Map();
   }
 
-  closureOf(token: readonly Dot[]): Vector {
+  closureOf(token: readonly Dot[]): VersionVector {
     const all = new Map<string, number>();
     for (const each of token)
       for (const [origin, sequence] of this.closure(each)) raiseSequence(all, origin, sequence);
@@ -153,31 +159,31 @@ describe('compacting a token with gather', () => {
   });
 
   /** Returns the claims of members a and b after each has claimed everything that the other had. */
-  function settled(): Claims {
-    const claims = new Claims();
-    claims.add(dot('a5'), dots('c3 d4'));
-    claims.add(dot('a8'), dots('c6 b1'));
-    claims.add(dot('b2'), dots('a5 c3 d4'));
-    claims.add(dot('a9'), dots('b2'));
-    claims.add(dot('b3'), dots('a9 c6 d4'));
-    claims.add(dot('a10'), dots('b3'));
-    claims.settle([id('a'), id('b')]);
+  function settled(): ProgressClaims {
+    const claims = new ProgressClaims();
+    claims.add(parseDot('a5'), parseDots('c3 d4'));
+    claims.add(parseDot('a8'), parseDots('c6 b1'));
+    claims.add(parseDot('b2'), parseDots('a5 c3 d4'));
+    claims.add(parseDot('a9'), parseDots('b2'));
+    claims.add(parseDot('b3'), parseDots('a9 c6 d4'));
+    claims.add(parseDot('a10'), parseDots('b3'));
+    claims.settle([testId('a'), testId('b')]);
     return claims;
   }
 
   it('gather replaces entries with the earliest claim that dominates them', () => {
-    expect(compactToken(settled(), id('a'), dots('c2 d4'))).toEqual(dots('a5'));
-    expect(compactToken(settled(), id('a'), dots('c2 d4 b9'))).toEqual(dots('a5 b9'));
-    expect(compactToken(settled(), id('a'), dots('a7 c2 d4'))).toEqual(dots('a7'));
-    expect(compactToken(settled(), id('a'), dots('a2 c2'))).toEqual(dots('a5'));
+    expect(compactToken(settled(), testId('a'), parseDots('c2 d4'))).toEqual(parseDots('a5'));
+    expect(compactToken(settled(), testId('a'), parseDots('c2 d4 b9'))).toEqual(parseDots('a5 b9'));
+    expect(compactToken(settled(), testId('a'), parseDots('a7 c2 d4'))).toEqual(parseDots('a7'));
+    expect(compactToken(settled(), testId('a'), parseDots('a2 c2'))).toEqual(parseDots('a5'));
   });
 
   it('gather returns the token unchanged when the result would be no shorter or not yet stable', () => {
-    for (const token of ['c2', 'c2 b9', 'c2 e1', 'c9 d9'].map(dots)) {
-      expect(compactToken(settled(), id('a'), token)).toBe(token);
+    for (const token of ['c2', 'c2 b9', 'c2 e1', 'c9 d9'].map(parseDots)) {
+      expect(compactToken(settled(), testId('a'), token)).toBe(token);
     }
-    const unsettled = new Claims();
-    unsettled.add(dot('a5'), dots('c3 d4'));
-    expect(compactToken(unsettled, id('a'), dots('c2 d4'))).toEqual(dots('c2 d4'));
+    const unsettled = new ProgressClaims();
+    unsettled.add(parseDot('a5'), parseDots('c3 d4'));
+    expect(compactToken(unsettled, testId('a'), parseDots('c2 d4'))).toEqual(parseDots('c2 d4'));
   });
 });

@@ -1,4 +1,4 @@
-import type { Claims } from './claims.ts';
+import type { ProgressClaims } from './claims.ts';
 import type { Dot } from './record.ts';
 import { sequenceOf } from './vector.ts';
 
@@ -9,7 +9,7 @@ import { sequenceOf } from './vector.ts';
  * about one entry per replica, whatever the number of clients, keys and restarts.
  */
 export function advanceToken(
-  claims: Claims,
+  claims: ProgressClaims,
   token: readonly Dot[],
   seen: Dot,
   dependencies: readonly Dot[],
@@ -32,7 +32,11 @@ export function advanceToken(
  * replaced by that record, if every member has it, so that no replica has to wait for it. This keeps a token
  * short when its client reads the writes of many ended incarnations, or returns after a long time.
  */
-export function compactToken(claims: Claims, claimer: string, token: readonly Dot[]): readonly Dot[] {
+export function compactToken(
+  claims: ProgressClaims,
+  claimer: string,
+  token: readonly Dot[],
+): readonly Dot[] {
   if (token.length <= 1) return token;
   const atMost = sequenceOf(claims.stable, claimer);
   const kept: Dot[] = [];

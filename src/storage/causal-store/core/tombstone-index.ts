@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 import type { Write } from './record.ts';
-import { sequenceOf, type Vector } from './vector.ts';
+import { sequenceOf, type VersionVector } from './vector.ts';
 
 /** The tombstones of one origin's stream. */
 interface Row {
@@ -45,7 +45,7 @@ export class TombstoneIndex {
   }
 
   /** Removes the tombstones that the vector covers, and returns those that were not superseded. */
-  take(within: Vector): Write[] {
+  take(within: VersionVector): Write[] {
     const taken: Write[] = [];
     for (const [origin, row] of this.#rows) {
       const upTo = sequenceOf(within, origin);

@@ -1,13 +1,13 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { Journal } from '../../journal/index.ts';
-import type { Ledger } from '../core/ledger.ts';
-import { Scan } from '../core/scan.ts';
+import type { JournaledState } from '../core/ledger.ts';
+import { SnapshotScan } from '../core/scan.ts';
 import { limits } from '../limits.ts';
 
-export interface ShorteningOptions {
+export interface CompactorOptions {
   readonly clock: Clock;
   readonly journal: Journal;
-  readonly ledger: Ledger;
+  readonly ledger: JournaledState;
   /** Size of the snapshot that the journal started from, or 0 if there was none. */
   readonly snapshotBytes: number;
   readonly failed: (message: string) => void;
@@ -21,11 +21,11 @@ export interface ShorteningOptions {
  * each attempt reads the whole store.
  */
 export class Compactor {
-  readonly #options: ShorteningOptions;
+  readonly #options: CompactorOptions;
   #snapshotBytes: number;
   #notBeforeMs = 0;
 
-  constructor(options: ShorteningOptions) {
+  constructor(options: CompactorOptions) {
     this.#options = options;
     this.#snapshotBytes = options.snapshotBytes;
   }
@@ -38,7 +38,7 @@ export class Compactor {
     // writes.
     if (ledger.isStaging || ledger.quarantines.length > 0) return;
     const { intake, state, buffers } = ledger;
-    const scan = new Scan(state, { tail: () => intake.waiting(), buffers });
+    const scan = new SnapshotScan(state, { tail: () => intake.waiting(), buffers });
     const isTaken = journal.snapshot(
       () => chunksOf(scan, ledger.identityNote()),
       (outcome) => {
@@ -57,7 +57,7 @@ export class Compactor {
 }
 
 /** Yields the replica's identity, and then its whole state. */
-function chunksOf(scan: Scan, identity: Uint8Array): () => Uint8Array | undefined {
+function chunksOf(scan: SnapshotScan, identity: Uint8Array): () => Uint8Array | undefined {
   let first: Uint8Array | undefined = identity;
   return () => {
     const chunk = first ?? scan.next();

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { createSimulation, type Simulation } from '../../../verification/simulator/index.ts';
 import { openJournal } from '../../journal/index.ts';
 import { limits } from '../limits.ts';
-import { opening } from '../testing/records.ts';
+import { incarnationStartRecord } from '../testing/records.ts';
 import { encodeRecord } from '../wire.ts';
 import { type OpenedStore, openCausalStore } from './open.ts';
 import type { StoreEvent } from './store.ts';
@@ -25,7 +25,7 @@ function diskWith(simulation: Simulation, starts: number): void {
       const to = Math.min(starts, from + 1_000);
       for (let start = from; start < to; start++) {
         const origin = start.toString(16).padStart(16, '0');
-        const record = { ...opening('a1', { start: start + 1, stamp: start + 1 }), origin };
+        const record = { ...incarnationStartRecord('a1', { start: start + 1, stamp: start + 1 }), origin };
         journal.append(encodeRecord(record), () => {
           if (++durable === starts) journal.close(() => (isClosed = true));
           else if (durable === to) append(to);

@@ -11,7 +11,7 @@ import {
   type MessageTraces,
 } from '../../../network/link/index.ts';
 import type { IncomingSnapshot } from '../core/events.ts';
-import type { Scan } from '../core/scan.ts';
+import type { SnapshotScan } from '../core/scan.ts';
 import { limits } from '../limits.ts';
 import {
   decodeSnapshotHead,
@@ -35,14 +35,14 @@ export interface PeerListener {
   /** Whether the journal has capacity for more of the snapshot. */
   canStage(): boolean;
   snapshotLost(incoming: IncomingSnapshot): void;
-  snapshotSent(to: string, scan: Scan): void;
+  snapshotSent(to: string, scan: SnapshotScan): void;
   /** The next message of records for a peer, when there is something to send. */
   nextRecords(address: string): Uint8Array | 'too-far-behind' | undefined;
   /** The peer's missing records have to be sent as a snapshot. */
   behind(address: string): void;
 }
 
-export interface PeersOptions {
+export interface PeerLinksOptions {
   readonly host: Host;
   readonly address: string;
   readonly session: string;
@@ -55,8 +55,8 @@ export interface PeersOptions {
 }
 
 /** The links to the other replicas. */
-export class Peers {
-  readonly #options: PeersOptions;
+export class PeerLinks {
+  readonly #options: PeerLinksOptions;
   readonly #links: Links;
   readonly #dialled = new Map<string, Link>();
   /** The message that did not fit into each link's queue, by address. */
@@ -65,7 +65,7 @@ export class Peers {
   readonly #receivers = new Set<ChunkReceiver>();
   #isFlushDue = false;
 
-  constructor(options: PeersOptions) {
+  constructor(options: PeerLinksOptions) {
     this.#options = options;
     const { host, address, session, clusterKey, observe, listener, traces } = options;
     this.#links = new Links({
@@ -123,7 +123,7 @@ export class Peers {
   }
 
   /** No tombstone can be collected during the scan, so a peer that stops reading is abandoned. */
-  sendSnapshot(to: string, head: SnapshotHead, scan: Scan): void {
+  sendSnapshot(to: string, head: SnapshotHead, scan: SnapshotScan): void {
     const { host, listener } = this.#options;
     const sender = new ChunkSender({
       clock: host.clock,

@@ -1,5 +1,5 @@
 import type { Disk } from '../../../foundation/host/index.ts';
-import type { Quarantine } from '../core/events.ts';
+import type { QuarantinedWrites } from '../core/events.ts';
 
 /**
  * Writes the quarantined writes to `quarantine-<incarnation>.jsonl`, a line of JSON for each write, and syncs
@@ -8,7 +8,7 @@ import type { Quarantine } from '../core/events.ts';
 export function writeQuarantine(
   disk: Disk,
   folder: string,
-  { origin, writes }: Quarantine,
+  { origin, writes }: QuarantinedWrites,
   done: (failure: string | undefined) => void,
 ): void {
   const text = writes.map((write) => `${JSON.stringify(write)}\n`).join('');

@@ -3,12 +3,12 @@ import { drive, HoldfastError, type Observe } from '../../../foundation/std/inde
 import { type LinkEvent, type MessageTraces, parseAddress } from '../../../network/link/index.ts';
 import { AppendQueue, type Journal } from '../../journal/index.ts';
 import type {
-  Effect,
-  Event,
-  Quarantine,
+  QuarantinedWrites,
+  ReplicaEffect,
+  ReplicaEvent,
   Report,
-  Request,
   RequestResult,
+  StoreRequest,
   ViewChangeResult,
 } from '../core/events.ts';
 import { stampsPerMs } from '../core/ledger.ts';
@@ -18,7 +18,7 @@ import type { Page } from '../core/sorted-keys.ts';
 import { limits } from '../limits.ts';
 import { decodeToken, encodeToken } from '../token.ts';
 import { Compactor } from './compactor.ts';
-import { Peers } from './peers.ts';
+import { PeerLinks } from './peers.ts';
 import { writeQuarantine } from './quarantine-file.ts';
 
 /** The events that the store reports to its observer. */
@@ -73,7 +73,7 @@ type Keeping = {
   readonly traceparent?: string | undefined;
 };
 
-export interface StoreParts {
+export interface StoreDependencies {
   readonly host: Host;
   readonly replica: Replica;
   readonly journal: Journal | undefined;
@@ -91,18 +91,18 @@ export interface StoreParts {
 
 /** A running replica of the causal store: its core, journal, links and clock. */
 export class CausalStore {
-  readonly #parts: StoreParts;
+  readonly #parts: StoreDependencies;
   readonly #replica: Replica;
   readonly #group: number;
   readonly #appends: AppendQueue;
-  readonly #peers: Peers | undefined;
+  readonly #peers: PeerLinks | undefined;
   readonly #compactor: Compactor | undefined;
-  readonly #step: (event: Event) => void;
+  readonly #step: (event: ReplicaEvent) => void;
   #timer: Timer | undefined;
   #timerMs = Number.POSITIVE_INFINITY;
   #isClosed = false;
 
-  constructor(parts: StoreParts) {
+  constructor(parts: StoreDependencies) {
     this.#parts = parts;
     const { host, replica, journal, address, session, clusterKey, traces, observe } = parts;
     this.#replica = replica;
@@ -132,7 +132,7 @@ export class CausalStore {
       });
     }
     if (!parts.hasPeers) return;
-    this.#peers = new Peers({
+    this.#peers = new PeerLinks({
       host,
       address,
       session,
@@ -272,19 +272,19 @@ export class CausalStore {
     else this.#peers.close(closeJournal);
   }
 
-  #request(request: Request): void {
+  #request(request: StoreRequest): void {
     this.#do({ type: 'request', request });
   }
 
   #do(event: EventWithoutTime): void {
     if (this.#isClosed) return;
     const { clock } = this.#parts.host;
-    this.#step({ nowMs: clock.nowMs(), wallMs: clock.wallMs(), ...event } as Event);
+    this.#step({ nowMs: clock.nowMs(), wallMs: clock.wallMs(), ...event } as ReplicaEvent);
     this.#peers?.flushSoon();
     this.#arm();
   }
 
-  #run(effect: Effect): void {
+  #run(effect: ReplicaEffect): void {
     switch (effect.type) {
       case 'append':
         this.#appends.append(effect.bytes);
@@ -340,7 +340,7 @@ export class CausalStore {
   /**
    * Retries until the file is written. Meanwhile the journal, which also has the writes, is not compacted.
    */
-  #saveQuarantine(quarantine: Quarantine, isRetry = false): void {
+  #saveQuarantine(quarantine: QuarantinedWrites, isRetry = false): void {
     const { host, folder, observe } = this.#parts;
     const { origin } = quarantine;
     const kept = (): void => this.#do({ type: 'quarantine-kept', origin });
@@ -373,5 +373,5 @@ function checkSizes(key: string, value: string): void {
   throw new HoldfastError('invalid_argument', 'A key or a value has half a character (a lone surrogate).');
 }
 
-type WithoutTime<E> = E extends Event ? Omit<E, 'nowMs' | 'wallMs'> : never;
-type EventWithoutTime = WithoutTime<Event>;
+type WithoutTime<E> = E extends ReplicaEvent ? Omit<E, 'nowMs' | 'wallMs'> : never;
+type EventWithoutTime = WithoutTime<ReplicaEvent>;

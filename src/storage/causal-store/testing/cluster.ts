@@ -16,7 +16,7 @@ import {
   type ViewChangeResult,
 } from '../index.ts';
 
-export const port = 8090;
+export const replicaPort = 8090;
 
 export interface ClusterOptions {
   readonly seed?: number;
@@ -34,7 +34,7 @@ export interface ClusterEvent {
 }
 
 export function addressOf(name: string): string {
-  return `${name}:${port}`;
+  return `${name}:${replicaPort}`;
 }
 
 /** Replicas of a store on simulated hosts, linked over the simulated network. */
@@ -124,7 +124,7 @@ export class Cluster {
   }
 
   placeOf(name: string): string {
-    return `${name}:${this.#ports.get(name) ?? port}`;
+    return `${name}:${this.#ports.get(name) ?? replicaPort}`;
   }
 
   /** Runs until the condition holds, and fails if it does not within the given virtual time. */
@@ -204,7 +204,7 @@ export class Cluster {
         if (!opened.ok) throw new Error(opened.message);
         const { store } = opened;
         this.#stores.set(name, store);
-        listen(host, store, this.#ports.get(name) ?? port);
+        listen(host, store, this.#ports.get(name) ?? replicaPort);
       },
     );
   }

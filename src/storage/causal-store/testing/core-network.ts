@@ -1,11 +1,11 @@
 import { drive } from '../../../foundation/std/index.ts';
-import type { Effect, Event, Report, RequestResult } from '../core/events.ts';
+import type { ReplicaEffect, ReplicaEvent, Report, RequestResult } from '../core/events.ts';
 import { Replica } from '../core/replica.ts';
 import { limits } from '../limits.ts';
 import { messageKinds } from '../messages.ts';
 
-type EventWithoutTime = Event extends infer E
-  ? E extends Event
+type EventWithoutTime = ReplicaEvent extends infer E
+  ? E extends ReplicaEvent
     ? Omit<E, 'nowMs' | 'wallMs'>
     : never
   : never;
@@ -32,7 +32,7 @@ export class CoreNetwork {
   /** The links that replicas asked to close. */
   readonly cutOff: { readonly at: string; readonly peer: string }[] = [];
   readonly #replicas = new Map<string, Replica>();
-  readonly #steps = new Map<string, (event: Event) => void>();
+  readonly #steps = new Map<string, (event: ReplicaEvent) => void>();
 
   /** Ids are assigned sequentially from `idsFrom` instead of at random. */
   constructor(addresses: readonly string[], idsFrom = 0) {
@@ -58,7 +58,7 @@ export class CoreNetwork {
   }
 
   do(address: string, event: EventWithoutTime): void {
-    this.#steps.get(address)?.({ ...event, nowMs: this.nowMs, wallMs: this.nowMs } as Event);
+    this.#steps.get(address)?.({ ...event, nowMs: this.nowMs, wallMs: this.nowMs } as ReplicaEvent);
   }
 
   /** Makes all of a replica's appends durable. */
@@ -108,7 +108,7 @@ export class CoreNetwork {
     );
   }
 
-  #run(at: string, effect: Effect): void {
+  #run(at: string, effect: ReplicaEffect): void {
     if (effect.type === 'append') this.undurable.set(at, (this.undurable.get(at) ?? 0) + 1);
     else if (effect.type === 'send') this.messages.push({ ...effect, from: at });
     else if (effect.type === 'answer') this.answers.set(effect.id, effect.answer);

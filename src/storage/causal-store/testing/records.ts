@@ -1,11 +1,11 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { pick, randomId, randomNumber, randomText } from '../../../foundation/std/testing/index.ts';
 import type {
-  Claim,
   Dot,
   EncodedRecord,
+  IncarnationStartRecord,
   MemberChange,
-  OpeningRecord,
+  ProgressClaim,
   StoreRecord,
   VersionId,
   Write,
@@ -13,25 +13,25 @@ import type {
 import { encodeRecord } from '../wire.ts';
 
 /** Returns the incarnation id or node id that a single hexadecimal digit abbreviates in tests. */
-export function id(letter: string): string {
+export function testId(letter: string): string {
   return letter.repeat(16);
 }
 
 /** Parses text such as `a1 b2` into record ids. */
-export function dots(text: string): Dot[] {
+export function parseDots(text: string): Dot[] {
   return text
     .split(' ')
     .filter((word) => word !== '')
-    .map(dot);
+    .map(parseDot);
 }
 
-export function dot(word: string): Dot {
-  return { origin: id(word.slice(0, 1)), sequence: Number(word.slice(1)) };
+export function parseDot(word: string): Dot {
+  return { origin: testId(word.slice(0, 1)), sequence: Number(word.slice(1)) };
 }
 
 /** Parses text such as `a1 b2` into a vector. */
-export function vector(text: string): Map<string, number> {
-  return new Map(dots(text).map(({ origin, sequence }) => [origin, sequence]));
+export function parseVector(text: string): Map<string, number> {
+  return new Map(parseDots(text).map(({ origin, sequence }) => [origin, sequence]));
 }
 
 type Rest<R extends StoreRecord> = Partial<Omit<R, 'kind' | 'origin' | 'sequence' | 'dependencies'>> & {
@@ -42,7 +42,7 @@ type Rest<R extends StoreRecord> = Partial<Omit<R, 'kind' | 'origin' | 'sequence
 /**
  * Returns a write with a record id such as `a1`. The key defaults to `k` and the timestamp to the sequence.
  */
-export function write(word: string, { after = '', ...rest }: Rest<Write> = {}): Write {
+export function writeRecord(word: string, { after = '', ...rest }: Rest<Write> = {}): Write {
   return {
     ...head(word, after),
     kind: 'write',
@@ -53,12 +53,15 @@ export function write(word: string, { after = '', ...rest }: Rest<Write> = {}): 
   };
 }
 
-export function claim(word: string, after: string, isEcho = false): Claim {
+export function claimRecord(word: string, after: string, isEcho = false): ProgressClaim {
   return { ...head(word, after), kind: 'claim', isEcho };
 }
 
-export function opening(word: string, { after = '', ...rest }: Rest<OpeningRecord> = {}): OpeningRecord {
-  const { origin } = dot(word);
+export function incarnationStartRecord(
+  word: string,
+  { after = '', ...rest }: Rest<IncarnationStartRecord> = {},
+): IncarnationStartRecord {
+  const { origin } = parseDot(word);
   return {
     ...head(word, after),
     kind: 'opening',
@@ -73,7 +76,7 @@ export function opening(word: string, { after = '', ...rest }: Rest<OpeningRecor
   };
 }
 
-export function member(
+export function memberChangeRecord(
   word: string,
   change: Pick<MemberChange, 'address' | 'present'> & Rest<MemberChange>,
 ): MemberChange {
@@ -81,13 +84,13 @@ export function member(
   return { ...head(word, after), kind: 'member', who: undefined, rebinds: false, ...rest };
 }
 
-export function encoded(record: StoreRecord): EncodedRecord {
+export function toEncodedRecord(record: StoreRecord): EncodedRecord {
   return { record, bytes: encodeRecord(record) };
 }
 
 function head(word: string, after: string) {
-  const { origin, sequence } = dot(word);
-  return { group: 0, origin, sequence, stamp: sequence, dependencies: dots(after) };
+  const { origin, sequence } = parseDot(word);
+  return { group: 0, origin, sequence, stamp: sequence, dependencies: parseDots(after) };
 }
 
 /** Returns a random valid record. */

@@ -4,7 +4,7 @@ import { decodeToken, type StoreResult } from '../index.ts';
 import { addressOf, Cluster, tokenOf } from './cluster.ts';
 
 /** A cluster whose events are recorded line by line, each with its time in seconds. */
-export class Story {
+export class AnnotatedRun {
   readonly cluster: Cluster;
   readonly #lines: string[] = [];
   /** Display names by incarnation: `r1.2` is the second incarnation of r1. */
@@ -31,8 +31,8 @@ export class Story {
     this.#lines.push(`${(this.cluster.nowMs / 1000).toFixed(1).padStart(6)} s  ${line}`);
   }
 
-  client(name: string): StoryClient {
-    return new StoryClient(this, name);
+  client(name: string): AnnotatedRunClient {
+    return new AnnotatedRunClient(this, name);
   }
 
   /** Advances the simulated time. */
@@ -106,12 +106,12 @@ export class Story {
 }
 
 /** A client that carries its token from each response to the next request. */
-export class StoryClient {
-  readonly #story: Story;
+export class AnnotatedRunClient {
+  readonly #story: AnnotatedRun;
   readonly #name: string;
   token = '';
 
-  constructor(story: Story, name: string) {
+  constructor(story: AnnotatedRun, name: string) {
     this.#story = story;
     this.#name = name;
   }
@@ -131,7 +131,7 @@ export class StoryClient {
   }
 
   /** Takes over the token of another client. */
-  hears(from: StoryClient): void {
+  hears(from: AnnotatedRunClient): void {
     this.token = from.token;
     this.#story.tell(`${this.#name} hears of it from ${from.#name}, and has the token ${this.#shown}`);
   }

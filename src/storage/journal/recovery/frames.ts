@@ -3,15 +3,15 @@ import { limits } from '../limits.ts';
 import { awaitDiskOperation, type DiskSteps } from '../steps.ts';
 import {
   blockBytes,
+  dataViewOf,
   frameBytes,
   frameLength,
   frameProblem,
   isFirstFrameOfWrite,
   isZero,
-  viewOf,
 } from '../wire.ts';
 
-export interface FramesEnd {
+export interface ReadFramesResult {
   /** Sequence number of the first frame that was not read. */
   readonly sequence: number;
   /** The offset of that frame, or where it would be. */
@@ -32,7 +32,7 @@ export function* readFrames(
   file: DiskFile,
   range: { readonly first: number; readonly until: number },
   visit: RecordVisitor,
-): DiskSteps<FramesEnd> {
+): DiskSteps<ReadFramesResult> {
   let offset = blockBytes;
   let sequence = range.first;
   let lastWrite = 0;
@@ -76,7 +76,7 @@ function visitFrames(
   range: { readonly first: number; readonly until: number },
   visit: RecordVisitor,
 ): Visited {
-  const view = viewOf(bytes);
+  const view = dataViewOf(bytes);
   let sequence = range.first;
   let offset = 0;
   let lastWrite: number | undefined;

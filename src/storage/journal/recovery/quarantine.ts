@@ -1,7 +1,7 @@
 import type { Disk, DiskFile } from '../../../foundation/host/index.ts';
-import { type Listing, nextDamageIncident, quarantineFileName, segmentName } from '../names.ts';
+import { type JournalFileListing, nextDamageIncident, quarantineFileName, segmentName } from '../names.ts';
 import { type JournalLocation, withFile } from '../place.ts';
-import { attempt, awaitDiskOperation, type DiskSteps, StepFailure } from '../steps.ts';
+import { awaitDiskOperation, type DiskSteps, StepFailure, tryDiskOperation } from '../steps.ts';
 
 /** Keeps damaged bytes for inspection, where later recoveries ignore them. */
 export class Quarantine {
@@ -9,7 +9,7 @@ export class Quarantine {
   readonly #turn: number;
   #tooOld: readonly string[];
 
-  constructor(place: JournalLocation, asides: Listing['asides']) {
+  constructor(place: JournalLocation, asides: JournalFileListing['asides']) {
     this.#place = place;
     const { turn, tooOld } = nextDamageIncident(asides);
     this.#turn = turn;
@@ -57,25 +57,26 @@ export class Quarantine {
 
   *#makeRoom(): DiskSteps<void> {
     const { disk, folder } = this.#place;
-    for (const name of this.#tooOld) yield* attempt<void>((done) => disk.remove(`${folder}/${name}`, done));
+    for (const name of this.#tooOld)
+      yield* tryDiskOperation<void>((done) => disk.remove(`${folder}/${name}`, done));
     this.#tooOld = [];
   }
 }
 
 /** Writes the bytes to a separate file, if the disk has space. */
 function* keep(disk: Disk, to: string, bytes: Uint8Array): DiskSteps<void> {
-  const opened = yield* attempt<DiskFile>((done) =>
+  const opened = yield* tryDiskOperation<DiskFile>((done) =>
     disk.open(to, { create: true, writeThrough: true }, done),
   );
   if (!opened.ok) {
     if (opened.failure.kind !== 'full') throw new StepFailure(opened.failure);
     return;
   }
-  const written = yield* attempt<void>((done) => opened.value.write(0, bytes, done));
+  const written = yield* tryDiskOperation<void>((done) => opened.value.write(0, bytes, done));
   yield* awaitDiskOperation<void>((done) => opened.value.close(done));
   if (written.ok) return;
   if (written.failure.kind !== 'full') throw new StepFailure(written.failure);
-  yield* attempt<void>((done) => disk.remove(to, done));
+  yield* tryDiskOperation<void>((done) => disk.remove(to, done));
 }
 
 /** Removes trailing zeros. */

@@ -1,8 +1,8 @@
 import { type Damage, describeDamage } from '../damage.ts';
-import { readNames, segmentName } from '../names.ts';
+import { parseJournalFileNames, segmentName } from '../names.ts';
 import type { JournalLocation } from '../place.ts';
 import { SegmentIndex, type SegmentStart } from '../segment-index.ts';
-import { attempt, awaitDiskOperation, type DiskSteps } from '../steps.ts';
+import { awaitDiskOperation, type DiskSteps, tryDiskOperation } from '../steps.ts';
 import { chooseReplayStart, type ReplayStart } from './beginning.ts';
 import { Quarantine } from './quarantine.ts';
 import { makeLastWriteDurable } from './secure.ts';
@@ -10,7 +10,7 @@ import { readSnapshot } from './snapshot.ts';
 import { readSegmentHeader, type SurveyedSegment } from './survey.ts';
 import { replayRecords } from './walk.ts';
 
-export type Recovery =
+export type RecoveryResult =
   | { readonly kind: 'damaged'; readonly message: string; readonly damage: Damage }
   | { readonly kind: 'newer'; readonly message: string }
   | ({ readonly kind: 'recovered' } & RecoveredState);
@@ -49,9 +49,9 @@ export interface RecoverOptions extends JournalLocation {
 }
 
 /** Reads a journal's folder to its end. After damage the folder is left as if it had always ended there. */
-export function* recover(options: RecoverOptions, replay: Replay): DiskSteps<Recovery> {
+export function* recoverJournal(options: RecoverOptions, replay: Replay): DiskSteps<RecoveryResult> {
   const { disk, folder, onDamage, report } = options;
-  const listing = readNames(
+  const listing = parseJournalFileNames(
     yield* awaitDiskOperation<readonly string[]>((done) => disk.list(folder, done)),
   );
   // The snapshot's name must be durable before the files that it replaces are removed.
@@ -133,7 +133,7 @@ function* surveyAll(place: JournalLocation, numbers: readonly number[]): DiskSte
 
 /** A file that cannot be removed is ignored now, and found again by the next recovery. */
 function* discard({ disk, folder }: JournalLocation, name: string): DiskSteps<void> {
-  yield* attempt<void>((done) => disk.remove(`${folder}/${name}`, done));
+  yield* tryDiskOperation<void>((done) => disk.remove(`${folder}/${name}`, done));
 }
 
 const restoreOnly =
@@ -142,11 +142,11 @@ const restoreOrTruncate =
   "Restore the folder from a backup or a replica, or open it with onDamage: 'truncate': that leaves out " +
   'this record and all later ones, and keeps their bytes beside them.';
 
-function damaged({ folder }: JournalLocation, damage: Damage, advice: string): Recovery {
+function damaged({ folder }: JournalLocation, damage: Damage, advice: string): RecoveryResult {
   return { kind: 'damaged', damage, message: `${describeDamage(damage, folder)} ${advice}` };
 }
 
-function newer({ folder }: JournalLocation, name: string): Recovery {
+function newer({ folder }: JournalLocation, name: string): RecoveryResult {
   const message = `${folder}/${name} was written by a newer version of Holdfast. Open it with that version.`;
   return { kind: 'newer', message };
 }

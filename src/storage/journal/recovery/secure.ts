@@ -1,7 +1,7 @@
 import type { DiskFile } from '../../../foundation/host/index.ts';
 import { segmentName } from '../names.ts';
 import type { JournalLocation } from '../place.ts';
-import { attempt, awaitDiskOperation, type DiskSteps, StepFailure } from '../steps.ts';
+import { awaitDiskOperation, type DiskSteps, StepFailure, tryDiskOperation } from '../steps.ts';
 import type { LastWrite } from './walk.ts';
 
 /**
@@ -20,13 +20,13 @@ export function* makeLastWriteDurable(
   );
   try {
     const bytes = yield* awaitDiskOperation<Uint8Array>((done) => file.read(from, to - from, done));
-    const written = yield* attempt<void>((done) => file.write(from, bytes, done));
+    const written = yield* tryDiskOperation<void>((done) => file.write(from, bytes, done));
     if (written.ok) return;
     if (written.failure.kind !== 'full') throw new StepFailure(written.failure);
     // There is no space for a rewrite, as on a copy-on-write file system. A sync covers a killed process, but
     // not a failed write.
     yield* awaitDiskOperation<void>((done) => file.sync(done));
   } finally {
-    yield* attempt<void>((done) => file.close(done));
+    yield* tryDiskOperation<void>((done) => file.close(done));
   }
 }

@@ -4,7 +4,7 @@ import { segmentName } from '../names.ts';
 import { type JournalLocation, withFile } from '../place.ts';
 import { awaitDiskOperation, type DiskSteps } from '../steps.ts';
 import { containsLaterWrite } from '../wire.ts';
-import { type FramesEnd, type RecordVisitor, readFrames } from './frames.ts';
+import { type ReadFramesResult, type RecordVisitor, readFrames } from './frames.ts';
 import { isZeroFrom, type SurveyedSegment } from './survey.ts';
 
 export interface ReplayResult {
@@ -63,9 +63,9 @@ function* readSegment(
   segment: SurveyedSegment,
   at: { readonly expected: number; readonly next: SurveyedSegment | undefined },
   visit: RecordVisitor,
-): DiskSteps<FramesEnd> {
+): DiskSteps<ReadFramesResult> {
   const { expected, next } = at;
-  const unread = (problem: string): FramesEnd => ({
+  const unread = (problem: string): ReadFramesResult => ({
     sequence: expected,
     offset: 0,
     lastWrite: 0,

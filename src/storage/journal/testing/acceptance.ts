@@ -4,13 +4,13 @@ import * as closing from './closing.ts';
 import * as damage from './damage.ts';
 import * as room from './room.ts';
 import * as snapshots from './snapshots.ts';
-import type { JournalStage } from './stage.ts';
+import type { JournalFixture } from './stage.ts';
 
-export type MakeStage = () => JournalStage;
+export type MakeJournalFixture = () => JournalFixture;
 
 /** Tests the behaviour of a journal on any disk. */
-export function journalAcceptance(name: string, make: MakeStage): void {
-  const on = (body: (stage: JournalStage) => Promise<void>) => async () => {
+export function journalAcceptance(name: string, make: MakeJournalFixture): void {
+  const on = (body: (stage: JournalFixture) => Promise<void>) => async () => {
     const stage = make();
     try {
       await body(stage);

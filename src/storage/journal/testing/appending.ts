@@ -1,16 +1,23 @@
 import { expect } from 'vitest';
 import { AssertionFailure, Prng } from '../../../foundation/std/index.ts';
 import { journalLimits } from '../index.ts';
-import { type JournalStage, labels, names, open, record, texts } from './stage.ts';
+import {
+  type JournalFixture,
+  listJournalFiles,
+  openTestJournal,
+  recordLabels,
+  recordTexts,
+  textRecord,
+} from './stage.ts';
 
-export async function acknowledgesInOrder(stage: JournalStage): Promise<void> {
-  let opened = await open(stage);
+export async function acknowledgesInOrder(stage: JournalFixture): Promise<void> {
+  let opened = await openTestJournal(stage);
   const told: string[] = [];
   let inside = false;
-  for (const label of labels(0, 50)) {
+  for (const label of recordLabels(0, 50)) {
     inside = true;
     expect(
-      opened.journal.append(record(label), () => {
+      opened.journal.append(textRecord(label), () => {
         expect(inside, 'the completion comes after the call').toBe(false);
         told.push(label);
       }),
@@ -18,11 +25,11 @@ export async function acknowledgesInOrder(stage: JournalStage): Promise<void> {
     inside = false;
   }
   await stage.until(() => told.length === 50, 'all are durable');
-  expect(told).toEqual(labels(0, 50));
+  expect(told).toEqual(recordLabels(0, 50));
   expect(opened.journal.position).toBe(50);
   await opened.close();
-  opened = await open(stage);
-  expect(texts(opened.records)).toEqual(labels(0, 50));
+  opened = await openTestJournal(stage);
+  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 50));
   expect(opened.outcome.recovered).toEqual({
     position: 50,
     snapshotPosition: undefined,
@@ -32,9 +39,9 @@ export async function acknowledgesInOrder(stage: JournalStage): Promise<void> {
   await opened.close();
 }
 
-export async function copiesRecordBytes(stage: JournalStage): Promise<void> {
-  let opened = await open(stage);
-  const bytes = record('before');
+export async function copiesRecordBytes(stage: JournalFixture): Promise<void> {
+  let opened = await openTestJournal(stage);
+  const bytes = textRecord('before');
   let durable = false;
   opened.journal.append(bytes, () => {
     durable = true;
@@ -42,22 +49,22 @@ export async function copiesRecordBytes(stage: JournalStage): Promise<void> {
   bytes.fill(0);
   await stage.until(() => durable, 'it is durable');
   await opened.close();
-  opened = await open(stage);
-  expect(texts(opened.records)).toEqual(['before']);
+  opened = await openTestJournal(stage);
+  expect(recordTexts(opened.records)).toEqual(['before']);
   await opened.close();
 }
 
-export async function groupsAppendsOfOneTurn(stage: JournalStage): Promise<void> {
-  const opened = await open(stage, { segmentBytes: 1024 * 1024 });
-  await opened.append(...labels(0, 100).map((label) => record(label)));
+export async function groupsAppendsOfOneTurn(stage: JournalFixture): Promise<void> {
+  const opened = await openTestJournal(stage, { segmentBytes: 1024 * 1024 });
+  await opened.append(...recordLabels(0, 100).map((label) => textRecord(label)));
   const sizes = (): number[] =>
     opened.events.flatMap((event) => (event.type === 'committed' ? [event.records] : []));
   expect(sizes()).toEqual([100]);
   // Records appended from `durable` callbacks are batched as well.
   let told = 0;
   for (let index = 0; index < 10; index++) {
-    opened.journal.append(record('a'), () => {
-      opened.journal.append(record('b'), () => told++);
+    opened.journal.append(textRecord('a'), () => {
+      opened.journal.append(textRecord('b'), () => told++);
     });
   }
   await stage.until(() => told === 10, 'all are durable');
@@ -65,8 +72,8 @@ export async function groupsAppendsOfOneTurn(stage: JournalStage): Promise<void>
   await opened.close();
 }
 
-export async function acceptsAllRecordSizes(stage: JournalStage): Promise<void> {
-  let opened = await open(stage, { segmentBytes: 24 * 1024 * 1024 });
+export async function acceptsAllRecordSizes(stage: JournalFixture): Promise<void> {
+  let opened = await openTestJournal(stage, { segmentBytes: 24 * 1024 * 1024 });
   const prng = new Prng(7);
   const lengths = [1, 2, 3, 4095, 4096, 1_000_000, 1_048_576, 1_048_577, 3_000_000];
   const records = [...lengths, journalLimits.recordBytesMax].map((length) => prng.bytes(length));
@@ -75,7 +82,7 @@ export async function acceptsAllRecordSizes(stage: JournalStage): Promise<void> 
   const tooLong = new Uint8Array(journalLimits.recordBytesMax + 1);
   expect(() => opened.journal.append(tooLong, () => {})).toThrow(AssertionFailure);
   await opened.close();
-  opened = await open(stage);
+  opened = await openTestJournal(stage);
   expect(opened.records.length).toBe(records.length);
   for (const [index, each] of records.entries()) {
     expect(Buffer.compare(opened.records[index] as Uint8Array, each), `record ${index}`).toBe(0);
@@ -83,32 +90,32 @@ export async function acceptsAllRecordSizes(stage: JournalStage): Promise<void> 
   await opened.close();
 }
 
-export async function replaysAcrossSegments(stage: JournalStage): Promise<void> {
-  let opened = await open(stage);
-  for (const label of labels(0, 200)) await opened.append(record(label, 300));
+export async function replaysAcrossSegments(stage: JournalFixture): Promise<void> {
+  let opened = await openTestJournal(stage);
+  for (const label of recordLabels(0, 200)) await opened.append(textRecord(label, 300));
   expect(opened.counted('segment')).toBe(16);
   // At most one segment is preallocated.
-  expect((await names(stage, '.segment')).length).toBeLessThanOrEqual(17);
+  expect((await listJournalFiles(stage, '.segment')).length).toBeLessThanOrEqual(17);
   await opened.close();
-  opened = await open(stage);
-  expect(texts(opened.records)).toEqual(labels(0, 200));
-  await opened.close();
-}
-
-export async function storesOversizedRecord(stage: JournalStage): Promise<void> {
-  let opened = await open(stage);
-  await opened.append(record('small'));
-  await opened.append(record('large', 100_000));
-  await opened.append(record('next'));
-  await opened.close();
-  opened = await open(stage);
-  expect(texts(opened.records)).toEqual(['small', 'large', 'next']);
+  opened = await openTestJournal(stage);
+  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 200));
   await opened.close();
 }
 
-export async function refusesWhenQueueIsFull(stage: JournalStage): Promise<void> {
-  const opened = await open(stage, { segmentBytes: 64 * 1024 * 1024 });
-  const megabyte = record('x', 1024 * 1024);
+export async function storesOversizedRecord(stage: JournalFixture): Promise<void> {
+  let opened = await openTestJournal(stage);
+  await opened.append(textRecord('small'));
+  await opened.append(textRecord('large', 100_000));
+  await opened.append(textRecord('next'));
+  await opened.close();
+  opened = await openTestJournal(stage);
+  expect(recordTexts(opened.records)).toEqual(['small', 'large', 'next']);
+  await opened.close();
+}
+
+export async function refusesWhenQueueIsFull(stage: JournalFixture): Promise<void> {
+  const opened = await openTestJournal(stage, { segmentBytes: 64 * 1024 * 1024 });
+  const megabyte = textRecord('x', 1024 * 1024);
   let accepted = 0;
   let durable = 0;
   while (opened.journal.append(megabyte, () => durable++)) accepted++;
@@ -120,19 +127,21 @@ export async function refusesWhenQueueIsFull(stage: JournalStage): Promise<void>
   await opened.close();
 }
 
-export async function continuesAfterRestart(stage: JournalStage): Promise<void> {
+export async function continuesAfterRestart(stage: JournalFixture): Promise<void> {
   let written = 0;
   for (let life = 0; life < 5; life++) {
-    const opened = await open(stage);
-    expect(texts(opened.records)).toEqual(labels(0, written));
+    const opened = await openTestJournal(stage);
+    expect(recordTexts(opened.records)).toEqual(recordLabels(0, written));
     expect(opened.journal.position).toBe(written);
     // Each incarnation that writes has its own segment.
-    expect((await names(stage, '.segment')).length).toBe(life === 0 ? 1 : life === 4 ? 4 : life + 1);
+    expect((await listJournalFiles(stage, '.segment')).length).toBe(
+      life === 0 ? 1 : life === 4 ? 4 : life + 1,
+    );
     if (life === 3) {
       await opened.close();
       continue;
     }
-    await opened.append(record(`r${written}`));
+    await opened.append(textRecord(`r${written}`));
     written++;
     await opened.close();
   }

@@ -2,14 +2,14 @@ import { expect } from 'vitest';
 import {
   damageFile,
   damageOf,
-  type JournalStage,
-  labels,
-  names,
-  open,
+  expectDiskSuccess,
+  type JournalFixture,
+  listJournalFiles,
+  openTestJournal,
   readAll,
-  record,
-  succeed,
-  texts,
+  recordLabels,
+  recordTexts,
+  textRecord,
   tryOpen,
 } from './stage.ts';
 
@@ -26,15 +26,15 @@ function offsetOf(index: number): number {
 }
 
 /** Writes the records numbered `from` up to but excluding `to`, one per write unless `together` is set. */
-async function fill(stage: JournalStage, from: number, to: number, together = false): Promise<void> {
-  const opened = await open(stage, { segmentBytes: 1024 });
-  const records = labels(from, to).map((label) => record(label, 100));
+async function fill(stage: JournalFixture, from: number, to: number, together = false): Promise<void> {
+  const opened = await openTestJournal(stage, { segmentBytes: 1024 });
+  const records = recordLabels(from, to).map((label) => textRecord(label, 100));
   if (together) await opened.append(...records);
   else for (const each of records) await opened.append(each);
   await opened.close();
 }
 
-export async function describesDamage(stage: JournalStage): Promise<void> {
+export async function describesDamage(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 5);
   await damageFile(stage, segmentName(1), offsetOf(2) + 50);
   const { outcome } = await tryOpen(stage);
@@ -51,7 +51,7 @@ export async function describesDamage(stage: JournalStage): Promise<void> {
   );
 }
 
-export async function distinguishesTailDamage(stage: JournalStage): Promise<void> {
+export async function distinguishesTailDamage(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 4);
   // The first of these records gets its own write, and the others share one.
   await fill(stage, 4, 8, true);
@@ -66,7 +66,7 @@ export async function distinguishesTailDamage(stage: JournalStage): Promise<void
   expect(await damageOf(stage)).toMatchObject({ where: 'middle', position: 3, file: segmentName(1) });
 }
 
-export async function detectsCorruptionAtEveryByte(stage: JournalStage): Promise<void> {
+export async function detectsCorruptionAtEveryByte(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 3);
   const bytes = await readAll(stage, segmentName(1));
   for (let offset = offsetOf(1); offset < offsetOf(2); offset += stage.byteStep) {
@@ -85,49 +85,49 @@ export async function detectsCorruptionAtEveryByte(stage: JournalStage): Promise
   expect((await damageOf(stage)).what).toBe('record 0 where 1 should be');
 }
 
-export async function truncatesDamagedRecords(stage: JournalStage): Promise<void> {
+export async function truncatesDamagedRecords(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 5);
   await damageFile(stage, segmentName(1), offsetOf(3) + 20);
   const damaged = await readAll(stage, segmentName(1));
-  let opened = await open(stage, { onDamage: 'truncate' });
-  expect(texts(opened.records)).toEqual(labels(0, 3));
+  let opened = await openTestJournal(stage, { onDamage: 'truncate' });
+  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 3));
   const { damage, position } = opened.outcome.recovered;
   expect(position).toBe(3);
   expect(damage).toMatchObject([{ offset: offsetOf(3), position: 3, where: 'middle' }]);
   expect(opened.events[0]).toEqual({ type: 'damage', damage: damage[0] });
-  expect(await names(stage, '.damaged')).toEqual([`${segmentName(1)}.damaged-1`]);
+  expect(await listJournalFiles(stage, '.damaged')).toEqual([`${segmentName(1)}.damaged-1`]);
   const quarantine = await readAll(stage, `${segmentName(1)}.damaged-1`);
   expect(quarantine).toEqual(damaged.slice(offsetOf(3), offsetOf(5)));
-  await opened.append(record('new r3'));
+  await opened.append(textRecord('new r3'));
   await opened.close();
-  opened = await open(stage);
-  expect(texts(opened.records)).toEqual([...labels(0, 3), 'new r3']);
+  opened = await openTestJournal(stage);
+  expect(recordTexts(opened.records)).toEqual([...recordLabels(0, 3), 'new r3']);
   await opened.close();
 }
 
-export async function quarantinesLaterSegments(stage: JournalStage): Promise<void> {
+export async function quarantinesLaterSegments(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 30);
-  expect((await names(stage, '.segment')).length).toBeGreaterThanOrEqual(4);
+  expect((await listJournalFiles(stage, '.segment')).length).toBeGreaterThanOrEqual(4);
   await damageFile(stage, segmentName(2), offsetOf(2) + 20);
-  let opened = await open(stage, { onDamage: 'truncate', segmentBytes: 1024 });
-  const left = texts(opened.records);
-  expect(left).toEqual(labels(0, 10));
-  const quarantine = await names(stage, '.damaged');
+  let opened = await openTestJournal(stage, { onDamage: 'truncate', segmentBytes: 1024 });
+  const left = recordTexts(opened.records);
+  expect(left).toEqual(recordLabels(0, 10));
+  const quarantine = await listJournalFiles(stage, '.damaged');
   expect(quarantine.slice(0, 3)).toEqual([2, 3, 4].map((number) => `${segmentName(number)}.damaged-1`));
-  await opened.append(record('r10'));
+  await opened.append(textRecord('r10'));
   // The new segment has a fresh number, so that it cannot be confused with a quarantined one.
-  const used = (await names(stage, '.segment')).filter((name) => name.endsWith('.segment'));
+  const used = (await listJournalFiles(stage, '.segment')).filter((name) => name.endsWith('.segment'));
   expect(used.length).toBe(3);
   expect(Number.parseInt(used.at(-1) ?? '', 10)).toBeGreaterThan(
     Number.parseInt(quarantine.at(-1) ?? '', 10),
   );
   await opened.close();
-  opened = await open(stage);
-  expect(texts(opened.records)).toEqual(labels(0, 11));
+  opened = await openTestJournal(stage);
+  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 11));
   await opened.close();
 }
 
-export async function detectsCorruptHeaders(stage: JournalStage): Promise<void> {
+export async function detectsCorruptHeaders(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 3);
   await fill(stage, 3, 6);
   const bytes = await readAll(stage, segmentName(2));
@@ -149,36 +149,36 @@ export async function detectsCorruptHeaders(stage: JournalStage): Promise<void> 
   await damageFile(stage, segmentName(2), 0, new Uint8Array(headerBytes));
   await damageFile(stage, segmentName(2), offsetOf(1), new Uint8Array(2 * stepBytes));
   expect(await damageOf(stage)).toMatchObject({ offset: 0, where: 'tail', position: 3 });
-  const opened = await open(stage, { onDamage: 'truncate' });
-  expect(texts(opened.records)).toEqual(labels(0, 3));
-  expect(await names(stage, '.damaged')).toEqual([`${segmentName(2)}.damaged-1`]);
+  const opened = await openTestJournal(stage, { onDamage: 'truncate' });
+  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 3));
+  expect(await listJournalFiles(stage, '.damaged')).toEqual([`${segmentName(2)}.damaged-1`]);
   expect(bytes.byteLength).toBe(1024);
   await opened.close();
 }
 
-export async function reportsMissingSegment(stage: JournalStage): Promise<void> {
+export async function reportsMissingSegment(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 30);
   const { disk } = stage.host;
   const path = `${stage.folder}/journal/${segmentName(2)}`;
-  await succeed<void>(stage, (done) => disk.remove(path, done));
+  await expectDiskSuccess<void>(stage, (done) => disk.remove(path, done));
   const damage = await damageOf(stage);
   expect(damage).toMatchObject({ file: segmentName(1), position: 8, where: 'middle' });
   expect(damage.what).toBe('records 8 to 15 are missing');
-  const opened = await open(stage, { onDamage: 'truncate' });
-  expect(texts(opened.records)).toEqual(labels(0, 8));
+  const opened = await openTestJournal(stage, { onDamage: 'truncate' });
+  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 8));
   await opened.close();
-  const next = await open(stage);
+  const next = await openTestJournal(stage);
   expect(next.outcome.recovered).toMatchObject({ position: 8, damage: [] });
   await next.close();
 }
 
-export async function ignoresTrailingGarbage(stage: JournalStage): Promise<void> {
+export async function ignoresTrailingGarbage(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 3);
   await fill(stage, 3, 6);
   // The damage is after the records of the first segment, in zeros that are never read.
   await damageFile(stage, segmentName(1), offsetOf(3) + 200);
-  const opened = await open(stage);
-  expect(texts(opened.records)).toEqual(labels(0, 6));
+  const opened = await openTestJournal(stage);
+  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 6));
   await opened.close();
   // In the last segment, such bytes may be the remains of a torn write.
   await damageFile(stage, segmentName(2), offsetOf(3) + 200);
@@ -187,21 +187,23 @@ export async function ignoresTrailingGarbage(stage: JournalStage): Promise<void>
   expect(damage.what).toBe('zeros where record 6 should be');
 }
 
-export async function keepsRecentQuarantines(stage: JournalStage): Promise<void> {
+export async function keepsRecentQuarantines(stage: JournalFixture): Promise<void> {
   for (let time = 1; time <= 6; time++) {
     await fill(stage, 0, 1);
-    const segments = (await names(stage, '.segment')).filter((each) => each.endsWith('.segment'));
+    const segments = (await listJournalFiles(stage, '.segment')).filter((each) =>
+      each.endsWith('.segment'),
+    );
     const name = segments.at(-1) ?? '';
     await damageFile(stage, name, 40);
-    const opened = await open(stage, { onDamage: 'truncate' });
+    const opened = await openTestJournal(stage, { onDamage: 'truncate' });
     expect(opened.records).toEqual([]);
     await opened.close();
   }
-  const turns = (await names(stage, '.damaged')).map((name) => name.replace(/.*-/, ''));
+  const turns = (await listJournalFiles(stage, '.damaged')).map((name) => name.replace(/.*-/, ''));
   expect(turns.sort()).toEqual(['3', '4', '5', '6']);
 }
 
-export async function refusesNewerFormat(stage: JournalStage): Promise<void> {
+export async function refusesNewerFormat(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 1);
   const header = (await readAll(stage, segmentName(1))).slice(0, headerBytes);
   const view = new DataView(header.buffer);
@@ -216,22 +218,22 @@ export async function refusesNewerFormat(stage: JournalStage): Promise<void> {
   }
 }
 
-export async function survivesDamageBeforeSnapshot(stage: JournalStage): Promise<void> {
-  let opened = await open(stage);
-  await opened.append(...labels(0, 6).map((label) => record(label, 100)));
-  await opened.snapshot(record('six'));
-  await opened.append(record('r6'));
+export async function survivesDamageBeforeSnapshot(stage: JournalFixture): Promise<void> {
+  let opened = await openTestJournal(stage);
+  await opened.append(...recordLabels(0, 6).map((label) => textRecord(label, 100)));
+  await opened.snapshot(textRecord('six'));
+  await opened.append(textRecord('r6'));
   await opened.close();
   await damageFile(stage, segmentName(1), offsetOf(2) + 20);
-  opened = await open(stage, { onDamage: 'truncate' });
-  expect([texts(opened.chunks), texts(opened.records)]).toEqual([['six'], []]);
+  opened = await openTestJournal(stage, { onDamage: 'truncate' });
+  expect([recordTexts(opened.chunks), recordTexts(opened.records)]).toEqual([['six'], []]);
   expect(opened.outcome.recovered).toMatchObject({ position: 6, damage: [{ position: 6 }] });
   await opened.close();
-  opened = await open(stage);
+  opened = await openTestJournal(stage);
   expect(opened.outcome.recovered).toMatchObject({ position: 6, damage: [] });
-  await opened.append(record('new r6'));
+  await opened.append(textRecord('new r6'));
   await opened.close();
-  opened = await open(stage);
-  expect([texts(opened.chunks), texts(opened.records)]).toEqual([['six'], ['new r6']]);
+  opened = await openTestJournal(stage);
+  expect([recordTexts(opened.chunks), recordTexts(opened.records)]).toEqual([['six'], ['new r6']]);
   await opened.close();
 }

@@ -1,70 +1,80 @@
 import { expect } from 'vitest';
-import { type JournalStage, labels, names, open, record, texts } from './stage.ts';
+import {
+  type JournalFixture,
+  listJournalFiles,
+  openTestJournal,
+  recordLabels,
+  recordTexts,
+  textRecord,
+} from './stage.ts';
 
-export async function refusesAppendsOnFullDisk(stage: JournalStage): Promise<void> {
+export async function refusesAppendsOnFullDisk(stage: JournalFixture): Promise<void> {
   const { faults } = stage.host;
-  const first = await open(stage);
-  await first.append(record('r0'));
+  const first = await openTestJournal(stage);
+  await first.append(textRecord('r0'));
   await first.close();
   const fault = faults.inject({ kind: 'disk', full: true });
   // Existing records are still readable on a full disk.
-  const opened = await open(stage);
-  expect(texts(opened.records)).toEqual(['r0']);
+  const opened = await openTestJournal(stage);
+  expect(recordTexts(opened.records)).toEqual(['r0']);
   for (let round = 0; round < 3; round++) {
-    expect(opened.journal.append(record('refused'), () => expect.unreachable())).toBe(false);
+    expect(opened.journal.append(textRecord('refused'), () => expect.unreachable())).toBe(false);
     expect(opened.journal.refusing).toBe('full');
   }
   expect(opened.counted('full')).toBe(1);
   faults.heal(fault);
   await stage.until(() => opened.journal.refusing === undefined, 'it notices that there is room');
   expect(opened.counted('room')).toBe(1);
-  await opened.append(record('r1'));
+  await opened.append(textRecord('r1'));
   await opened.close();
-  const last = await open(stage);
-  expect(texts(last.records)).toEqual(['r0', 'r1']);
+  const last = await openTestJournal(stage);
+  expect(recordTexts(last.records)).toEqual(['r0', 'r1']);
   await last.close();
 }
 
-export async function delaysAcceptedRecords(stage: JournalStage): Promise<void> {
+export async function delaysAcceptedRecords(stage: JournalFixture): Promise<void> {
   const { faults } = stage.host;
-  const opened = await open(stage, { segmentBytes: 65_536 });
+  const opened = await openTestJournal(stage, { segmentBytes: 65_536 });
   const told: string[] = [];
   faults.inject({ kind: 'disk', full: true });
-  for (const label of labels(0, 10)) {
-    expect(opened.journal.append(record(label), () => told.push(label))).toBe(true);
+  for (const label of recordLabels(0, 10)) {
+    expect(opened.journal.append(textRecord(label), () => told.push(label))).toBe(true);
   }
   await stage.until(() => opened.counted('full') === 1, 'a write finds no room');
-  expect(opened.journal.append(record('refused'), () => expect.unreachable())).toBe(false);
+  expect(opened.journal.append(textRecord('refused'), () => expect.unreachable())).toBe(false);
   expect(opened.journal.refusing).toBe('full');
   expect(told).toEqual([]);
   faults.healAll();
   await stage.until(() => told.length === 10, 'what was held is durable');
-  expect(told).toEqual(labels(0, 10));
+  expect(told).toEqual(recordLabels(0, 10));
   expect(opened.journal.refusing).toBe(undefined);
   expect([opened.counted('full'), opened.counted('room'), opened.fatal]).toEqual([1, 1, []]);
   await opened.close();
-  const next = await open(stage);
-  expect(texts(next.records)).toEqual(labels(0, 10));
+  const next = await openTestJournal(stage);
+  expect(recordTexts(next.records)).toEqual(recordLabels(0, 10));
   await next.close();
 }
 
-export async function abortsSnapshotOnFullDisk(stage: JournalStage): Promise<void> {
+export async function abortsSnapshotOnFullDisk(stage: JournalFixture): Promise<void> {
   const { faults } = stage.host;
-  let opened = await open(stage);
-  await opened.append(record('r0'));
+  let opened = await openTestJournal(stage);
+  await opened.append(textRecord('r0'));
   faults.inject({ kind: 'disk', full: true });
-  expect(await opened.snapshot(record('chunk'))).toMatchObject({ ok: false, failure: { kind: 'full' } });
+  expect(await opened.snapshot(textRecord('chunk'))).toMatchObject({
+    ok: false,
+    failure: { kind: 'full' },
+  });
   faults.healAll();
   expect(opened.counted('snapshot-failed')).toBe(1);
-  expect(await names(stage, 'snapshot')).toEqual([]);
-  await opened.append(record('r1'));
+  expect(await listJournalFiles(stage, 'snapshot')).toEqual([]);
+  await opened.append(textRecord('r1'));
   // This time the disk fills up in the middle of the snapshot.
   let chunks = 0;
   let outcome: unknown;
   opened.journal.snapshot(
     () => () => {
       if (++chunks === 3) faults.inject({ kind: 'disk', full: true });
-      return chunks > 5 ? undefined : record('chunk', 300_000);
+      return chunks > 5 ? undefined : textRecord('chunk', 300_000);
     },
     (settled) => {
       outcome = settled;
@@ -73,10 +83,10 @@ export async function abortsSnapshotOnFullDisk(stage: JournalStage): Promise<voi
   await stage.until(() => outcome !== undefined, 'the snapshot is given up');
   expect(outcome).toMatchObject({ ok: false, failure: { kind: 'full' } });
   faults.healAll();
-  expect(await names(stage, 'snapshot')).toEqual([]);
-  expect(await opened.snapshot(record('chunk'))).toMatchObject({ ok: true, position: 2 });
+  expect(await listJournalFiles(stage, 'snapshot')).toEqual([]);
+  expect(await opened.snapshot(textRecord('chunk'))).toMatchObject({ ok: true, position: 2 });
   await opened.close();
-  opened = await open(stage);
-  expect([texts(opened.chunks), texts(opened.records)]).toEqual([['chunk'], []]);
+  opened = await openTestJournal(stage);
+  expect([recordTexts(opened.chunks), recordTexts(opened.records)]).toEqual([['chunk'], []]);
   await opened.close();
 }

@@ -5,7 +5,7 @@ import {
   type Simulation,
   swarm,
 } from '../../../verification/simulator/index.ts';
-import { Subject } from './subject.ts';
+import { JournalUnderTest } from './subject.ts';
 
 /** The records per run are limited, because every recovery reads them all. */
 const recordsMax = 1000;
@@ -46,7 +46,7 @@ function play(simulation: Simulation, disk: ((disk: Disk) => Disk) | undefined) 
   const chunkLabels = pick([1, 20, 10_000]);
   const rots = simulation.profile.schedule.corruptEveryMs > 0;
   let loaded = true;
-  const subject = new Subject({
+  const subject = new JournalUnderTest({
     simulation,
     segmentBytes: pick([512, 2048, 8192]),
     olderSnapshots: pick([0, 1]),

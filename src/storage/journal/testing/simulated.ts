@@ -5,15 +5,15 @@ import {
   type SimulatedHost,
   type Simulation,
 } from '../../../verification/simulator/index.ts';
-import type { JournalStage } from './stage.ts';
+import type { JournalFixture } from './stage.ts';
 
-export interface SimulatedStage extends JournalStage {
+export interface SimulatedFixture extends JournalFixture {
   readonly simulation: Simulation;
   readonly host: SimulatedHost;
 }
 
 /** A fault-free simulation with one host and the given disk profile. */
-export function simulated(seed: number, disk: Partial<DiskProfile> = {}): SimulatedStage {
+export function simulatedFixture(seed: number, disk: Partial<DiskProfile> = {}): SimulatedFixture {
   const simulation = createSimulation({ seed, profile: { ...calm, disk: { ...calm.disk, ...disk } } });
   return {
     simulation,

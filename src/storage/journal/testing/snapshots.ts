@@ -3,45 +3,45 @@ import { Prng } from '../../../foundation/std/index.ts';
 import {
   damageFile,
   damageOf,
-  type JournalStage,
-  labels,
-  names,
-  open,
+  expectDiskSuccess,
+  type JournalFixture,
+  listJournalFiles,
+  openTestJournal,
   readAll,
-  record,
-  succeed,
-  texts,
+  recordLabels,
+  recordTexts,
+  textRecord,
   tryOpen,
   withFile,
 } from './stage.ts';
 
-export async function replacesEarlierRecords(stage: JournalStage): Promise<void> {
-  let opened = await open(stage);
-  for (const label of labels(0, 100)) await opened.append(record(label, 200));
-  expect((await names(stage, '.segment')).length).toBeGreaterThan(5);
-  const outcome = await opened.snapshot(record('one'), record('two'));
-  const [name = ''] = await names(stage, '.snapshot');
+export async function replacesEarlierRecords(stage: JournalFixture): Promise<void> {
+  let opened = await openTestJournal(stage);
+  for (const label of recordLabels(0, 100)) await opened.append(textRecord(label, 200));
+  expect((await listJournalFiles(stage, '.segment')).length).toBeGreaterThan(5);
+  const outcome = await opened.snapshot(textRecord('one'), textRecord('two'));
+  const [name = ''] = await listJournalFiles(stage, '.snapshot');
   expect(outcome).toEqual({ ok: true, position: 100, bytes: (await readAll(stage, name)).byteLength });
   // Only the current segment and the preallocated one remain.
-  expect((await names(stage, '.segment')).length).toBeLessThanOrEqual(2);
-  await opened.append(record('r100'));
+  expect((await listJournalFiles(stage, '.segment')).length).toBeLessThanOrEqual(2);
+  await opened.append(textRecord('r100'));
   await opened.close();
-  opened = await open(stage);
-  expect(texts(opened.chunks)).toEqual(['one', 'two']);
-  expect(texts(opened.records)).toEqual(['r100']);
+  opened = await openTestJournal(stage);
+  expect(recordTexts(opened.chunks)).toEqual(['one', 'two']);
+  expect(recordTexts(opened.records)).toEqual(['r100']);
   expect(opened.outcome.recovered).toMatchObject({ position: 101, snapshotPosition: 100, records: 1 });
-  await opened.snapshot(record('three'));
-  expect(await names(stage, '.snapshot')).toEqual(['0000000000000101.snapshot']);
+  await opened.snapshot(textRecord('three'));
+  expect(await listJournalFiles(stage, '.snapshot')).toEqual(['0000000000000101.snapshot']);
   await opened.close();
-  opened = await open(stage);
-  expect([texts(opened.chunks), texts(opened.records)]).toEqual([['three'], []]);
+  opened = await openTestJournal(stage);
+  expect([recordTexts(opened.chunks), recordTexts(opened.records)]).toEqual([['three'], []]);
   expect(opened.journal.position).toBe(101);
   await opened.close();
 }
 
-export async function allowsConcurrentAppends(stage: JournalStage): Promise<void> {
-  const opened = await open(stage, { segmentBytes: 65_536 });
-  await opened.append(record('r0'));
+export async function allowsConcurrentAppends(stage: JournalFixture): Promise<void> {
+  const opened = await openTestJournal(stage, { segmentBytes: 65_536 });
+  await opened.append(textRecord('r0'));
   let position = 1;
   let durable = 0;
   let ended = false;
@@ -52,8 +52,8 @@ export async function allowsConcurrentAppends(stage: JournalStage): Promise<void
       return () => {
         if (chunks === 40) return undefined;
         chunks++;
-        if (opened.journal.append(record(`r${position}`), () => durable++)) position++;
-        return record(`c${chunks}`, 50_000);
+        if (opened.journal.append(textRecord(`r${position}`), () => durable++)) position++;
+        return textRecord(`c${chunks}`, 50_000);
       };
     },
     (outcome) => {
@@ -66,25 +66,25 @@ export async function allowsConcurrentAppends(stage: JournalStage): Promise<void
   await stage.until(() => ended && durable === position - 1, 'all is durable');
   expect(position).toBeGreaterThan(20);
   await opened.close();
-  const next = await open(stage);
-  expect(texts(next.chunks)).toEqual(Array.from({ length: 40 }, (_, index) => `c${index + 1}`));
-  expect(texts(next.records)).toEqual(labels(1, position));
+  const next = await openTestJournal(stage);
+  expect(recordTexts(next.chunks)).toEqual(Array.from({ length: 40 }, (_, index) => `c${index + 1}`));
+  expect(recordTexts(next.records)).toEqual(recordLabels(1, position));
   await next.close();
 }
 
-export async function acceptsAllSnapshotSizes(stage: JournalStage): Promise<void> {
-  let opened = await open(stage);
+export async function acceptsAllSnapshotSizes(stage: JournalFixture): Promise<void> {
+  let opened = await openTestJournal(stage);
   expect(await opened.snapshot()).toMatchObject({ ok: true, position: 0 });
   await opened.close();
-  opened = await open(stage);
+  opened = await openTestJournal(stage);
   expect(opened.outcome.recovered).toMatchObject({ position: 0, snapshotPosition: 0, records: 0 });
   const prng = new Prng(3);
   const chunks = [1, 100_000, 262_000, 300_000, 3, 2_500_000].map((length) => prng.bytes(length));
-  await opened.append(record('r0'));
-  expect(await opened.snapshot(record('other'))).toMatchObject({ ok: true });
+  await opened.append(textRecord('r0'));
+  expect(await opened.snapshot(textRecord('other'))).toMatchObject({ ok: true });
   expect(await opened.snapshot(...chunks)).toMatchObject({ ok: true, position: 1 });
   await opened.close();
-  opened = await open(stage);
+  opened = await openTestJournal(stage);
   expect(opened.chunks.map((chunk) => chunk.byteLength)).toEqual(chunks.map((chunk) => chunk.byteLength));
   for (const [index, chunk] of chunks.entries()) {
     expect(Buffer.compare(opened.chunks[index] as Uint8Array, chunk)).toBe(0);
@@ -92,8 +92,8 @@ export async function acceptsAllSnapshotSizes(stage: JournalStage): Promise<void
   await opened.close();
 }
 
-export async function runsOneSnapshotAtATime(stage: JournalStage): Promise<void> {
-  const opened = await open(stage);
+export async function runsOneSnapshotAtATime(stage: JournalFixture): Promise<void> {
+  const opened = await openTestJournal(stage);
   let ended = 0;
   const take = (): boolean =>
     opened.journal.snapshot(
@@ -107,79 +107,79 @@ export async function runsOneSnapshotAtATime(stage: JournalStage): Promise<void>
   await opened.close();
 }
 
-export async function countsBytesSinceSnapshot(stage: JournalStage): Promise<void> {
-  let opened = await open(stage);
+export async function countsBytesSinceSnapshot(stage: JournalFixture): Promise<void> {
+  let opened = await openTestJournal(stage);
   expect(opened.journal.bytesSinceSnapshot).toBe(0);
-  await opened.append(record('x', 100), record('x', 20));
+  await opened.append(textRecord('x', 100), textRecord('x', 20));
   expect(opened.journal.bytesSinceSnapshot).toBe(120);
   await opened.close();
-  opened = await open(stage);
+  opened = await openTestJournal(stage);
   expect(opened.journal.bytesSinceSnapshot).toBe(120);
-  await opened.snapshot(record('x', 1000));
+  await opened.snapshot(textRecord('x', 1000));
   expect(opened.journal.bytesSinceSnapshot).toBe(0);
-  await opened.append(record('x', 7));
+  await opened.append(textRecord('x', 7));
   expect(opened.journal.bytesSinceSnapshot).toBe(7);
   await opened.close();
-  opened = await open(stage);
+  opened = await openTestJournal(stage);
   expect(opened.journal.bytesSinceSnapshot).toBe(7);
   await opened.close();
 }
 
 /** Writes 60 records, with snapshots at positions 20 and 40. */
-async function prepare(stage: JournalStage, olderSnapshots: 0 | 1): Promise<void> {
-  const opened = await open(stage, { olderSnapshots });
-  for (const label of labels(0, 60)) {
-    await opened.append(record(label, 200));
+async function prepare(stage: JournalFixture, olderSnapshots: 0 | 1): Promise<void> {
+  const opened = await openTestJournal(stage, { olderSnapshots });
+  for (const label of recordLabels(0, 60)) {
+    await opened.append(textRecord(label, 200));
     const { position } = opened.journal;
-    if (position === 20 || position === 40) await opened.snapshot(record(`to ${position}`));
+    if (position === 20 || position === 40) await opened.snapshot(textRecord(`to ${position}`));
   }
   await opened.close();
 }
 
 const newest = '0000000000000040.snapshot';
 
-export async function fallsBackToOlderSnapshot(stage: JournalStage): Promise<void> {
+export async function fallsBackToOlderSnapshot(stage: JournalFixture): Promise<void> {
   await prepare(stage, 1);
-  expect((await names(stage, '.snapshot')).length).toBe(2);
+  expect((await listJournalFiles(stage, '.snapshot')).length).toBe(2);
   await damageFile(stage, newest, 45);
-  const opened = await open(stage, { olderSnapshots: 1 });
-  expect(texts(opened.chunks)).toEqual(['to 20']);
-  expect(texts(opened.records)).toEqual(labels(20, 60));
+  const opened = await openTestJournal(stage, { olderSnapshots: 1 });
+  expect(recordTexts(opened.chunks)).toEqual(['to 20']);
+  expect(recordTexts(opened.records)).toEqual(recordLabels(20, 60));
   const { damage, snapshotPosition } = opened.outcome.recovered;
   expect(snapshotPosition).toBe(20);
   expect(damage).toMatchObject([{ file: newest, offset: 32, where: 'snapshot', position: 40 }]);
   expect(opened.events[0]).toEqual({ type: 'damage', damage: damage[0] });
   await opened.close();
   // The damage is reported only once, because the file is quarantined.
-  expect(await names(stage, '.damaged')).toEqual([`${newest}.damaged-1`]);
-  const next = await open(stage, { olderSnapshots: 1 });
+  expect(await listJournalFiles(stage, '.damaged')).toEqual([`${newest}.damaged-1`]);
+  const next = await openTestJournal(stage, { olderSnapshots: 1 });
   expect(next.outcome.recovered).toMatchObject({ damage: [], snapshotPosition: 20, records: 40 });
   await next.close();
 }
 
-export async function fallsBackToFullReplay(stage: JournalStage): Promise<void> {
-  const opened = await open(stage, { olderSnapshots: 1 });
-  for (const label of labels(0, 60)) await opened.append(record(label, 200));
-  await opened.snapshot(record('all'));
+export async function fallsBackToFullReplay(stage: JournalFixture): Promise<void> {
+  const opened = await openTestJournal(stage, { olderSnapshots: 1 });
+  for (const label of recordLabels(0, 60)) await opened.append(textRecord(label, 200));
+  await opened.snapshot(textRecord('all'));
   await opened.close();
   await damageFile(stage, '0000000000000060.snapshot', 3);
-  const next = await open(stage, { olderSnapshots: 1 });
+  const next = await openTestJournal(stage, { olderSnapshots: 1 });
   expect(next.outcome.recovered.snapshotPosition).toBe(undefined);
-  expect([texts(next.chunks), texts(next.records)]).toEqual([[], labels(0, 60)]);
+  expect([recordTexts(next.chunks), recordTexts(next.records)]).toEqual([[], recordLabels(0, 60)]);
   await next.close();
 }
 
 /** The snapshot holds data that no record does, like a state received from a peer. */
-export async function keepsSnapshotAtPositionZero(stage: JournalStage): Promise<void> {
-  let opened = await open(stage);
-  await opened.snapshot(record('sent'));
-  for (const label of labels(0, 5)) await opened.append(record(label));
-  await opened.snapshot(record('all'));
+export async function keepsSnapshotAtPositionZero(stage: JournalFixture): Promise<void> {
+  let opened = await openTestJournal(stage);
+  await opened.snapshot(textRecord('sent'));
+  for (const label of recordLabels(0, 5)) await opened.append(textRecord(label));
+  await opened.snapshot(textRecord('all'));
   await opened.close();
   await damageFile(stage, '0000000000000005.snapshot', 45);
   // Recovery falls back to the snapshot at position 0 and all records after it.
-  opened = await open(stage);
-  expect([texts(opened.chunks), texts(opened.records)]).toEqual([['sent'], labels(0, 5)]);
+  opened = await openTestJournal(stage);
+  expect([recordTexts(opened.chunks), recordTexts(opened.records)]).toEqual([['sent'], recordLabels(0, 5)]);
   await opened.close();
   await damageFile(stage, '0000000000000000.snapshot', 45);
   for (const onDamage of ['stop', 'truncate'] as const) {
@@ -188,7 +188,7 @@ export async function keepsSnapshotAtPositionZero(stage: JournalStage): Promise<
   }
 }
 
-export async function failsWithoutFallback(stage: JournalStage): Promise<void> {
+export async function failsWithoutFallback(stage: JournalFixture): Promise<void> {
   await prepare(stage, 0);
   await damageFile(stage, newest, 45);
   // Truncating would discard all data, which the journal must not decide by itself.
@@ -205,38 +205,40 @@ export async function failsWithoutFallback(stage: JournalStage): Promise<void> {
   expect(message).toContain('Restore the folder from a backup or a replica, or move it away');
 }
 
-export async function detectsAnyCorruption(stage: JournalStage): Promise<void> {
-  const opened = await open(stage, { olderSnapshots: 1 });
-  await opened.append(record('r0'));
-  await opened.snapshot(record('chunk'), record('other'));
+export async function detectsAnyCorruption(stage: JournalFixture): Promise<void> {
+  const opened = await openTestJournal(stage, { olderSnapshots: 1 });
+  await opened.append(textRecord('r0'));
+  await opened.snapshot(textRecord('chunk'), textRecord('other'));
   await opened.close();
-  const [name = ''] = await names(stage, '.snapshot');
+  const [name = ''] = await listJournalFiles(stage, '.snapshot');
   const bytes = await readAll(stage, name);
   const whole = (): Promise<void> => damageFile(stage, name, 0, bytes);
   for (let offset = 0; offset < bytes.byteLength; offset += stage.byteStep) {
     await damageFile(stage, name, offset);
-    const next = await open(stage, { olderSnapshots: 1 });
+    const next = await openTestJournal(stage, { olderSnapshots: 1 });
     expect(next.outcome.recovered.damage.length, `byte ${offset}`).toBe(1);
-    expect(texts(next.records)).toEqual(['r0']);
+    expect(recordTexts(next.records)).toEqual(['r0']);
     await next.close();
     await whole();
   }
   for (const length of [0, 1, 31, 32, 40, bytes.byteLength - 32, bytes.byteLength - 1]) {
-    await withFile(stage, name, (file) => succeed<void>(stage, (done) => file.truncate(length, done)));
-    const next = await open(stage, { olderSnapshots: 1 });
+    await withFile(stage, name, (file) =>
+      expectDiskSuccess<void>(stage, (done) => file.truncate(length, done)),
+    );
+    const next = await openTestJournal(stage, { olderSnapshots: 1 });
     expect(next.outcome.recovered.damage.length, `cut to ${length}`).toBe(1);
     await next.close();
     await whole();
   }
-  const next = await open(stage, { olderSnapshots: 1 });
-  expect(texts(next.chunks)).toEqual(['chunk', 'other']);
+  const next = await openTestJournal(stage, { olderSnapshots: 1 });
+  expect(recordTexts(next.chunks)).toEqual(['chunk', 'other']);
   await next.close();
 }
 
-export async function failsOnMissingSnapshot(stage: JournalStage): Promise<void> {
+export async function failsOnMissingSnapshot(stage: JournalFixture): Promise<void> {
   await prepare(stage, 0);
   const { disk } = stage.host;
-  await succeed<void>(stage, (done) => disk.remove(`${stage.folder}/journal/${newest}`, done));
+  await expectDiskSuccess<void>(stage, (done) => disk.remove(`${stage.folder}/journal/${newest}`, done));
   for (const onDamage of ['stop', 'truncate'] as const) {
     const damage = await damageOf(stage, { onDamage });
     expect(damage).toMatchObject({ offset: 0, position: 0 });
@@ -244,11 +246,11 @@ export async function failsOnMissingSnapshot(stage: JournalStage): Promise<void>
   }
 }
 
-export async function removesTemporaryFiles(stage: JournalStage): Promise<void> {
+export async function removesTemporaryFiles(stage: JournalFixture): Promise<void> {
   await prepare(stage, 0);
-  await damageFile(stage, '0000000000000060.snapshot.tmp', 0, record('half of it'));
-  const opened = await open(stage);
-  expect(await names(stage, '.tmp')).toEqual([]);
-  expect(texts(opened.records)).toEqual(labels(40, 60));
+  await damageFile(stage, '0000000000000060.snapshot.tmp', 0, textRecord('half of it'));
+  const opened = await openTestJournal(stage);
+  expect(await listJournalFiles(stage, '.tmp')).toEqual([]);
+  expect(recordTexts(opened.records)).toEqual(recordLabels(40, 60));
   await opened.close();
 }

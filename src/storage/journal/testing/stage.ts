@@ -10,7 +10,7 @@ import {
 } from '../index.ts';
 
 /** The fixture of a journal test: a host, an empty folder on its disk, and a way to let time pass. */
-export interface JournalStage {
+export interface JournalFixture {
   readonly host: Pick<Host, 'disk' | 'clock' | 'faults'>;
   readonly folder: string;
   /** The stride of tests that try every byte of a file. A slow disk uses a larger one. */
@@ -27,10 +27,10 @@ export class OpenedJournal {
   readonly records: readonly Uint8Array[];
   readonly events: JournalEvent[];
   readonly fatal: string[];
-  readonly #stage: JournalStage;
+  readonly #stage: JournalFixture;
 
   constructor(
-    stage: JournalStage,
+    stage: JournalFixture,
     outcome: Extract<OpenOutcome, { ok: true }>,
     seen: Pick<OpenedJournal, 'chunks' | 'records' | 'events' | 'fatal'>,
   ) {
@@ -84,7 +84,7 @@ export type TestOptions = Partial<Omit<JournalOptions, 'clock'>>;
 
 /** Opens the journal of a stage, with 4 KiB segments by default. Returns undefined if opening failed. */
 export async function tryOpen(
-  stage: JournalStage,
+  stage: JournalFixture,
   options: TestOptions = {},
 ): Promise<{ readonly outcome: OpenOutcome; readonly opened: OpenedJournal | undefined }> {
   const chunks: Uint8Array[] = [];
@@ -121,20 +121,26 @@ export async function tryOpen(
   return { outcome: settled, opened: settled.ok ? new OpenedJournal(stage, settled, seen) : undefined };
 }
 
-export async function open(stage: JournalStage, options: TestOptions = {}): Promise<OpenedJournal> {
+export async function openTestJournal(
+  stage: JournalFixture,
+  options: TestOptions = {},
+): Promise<OpenedJournal> {
   const { outcome, opened } = await tryOpen(stage, options);
   if (opened !== undefined) return opened;
   throw new Error(outcome.ok ? 'It is open.' : outcome.failure.message);
 }
 
 /** Returns the damage that prevents the journal from opening. */
-export async function damageOf(stage: JournalStage, options: TestOptions = {}): Promise<Damage> {
+export async function damageOf(stage: JournalFixture, options: TestOptions = {}): Promise<Damage> {
   const { outcome } = await tryOpen(stage, { onDamage: 'stop', ...options });
   if (outcome.ok || outcome.failure.kind !== 'damaged') throw new Error('No damage is found.');
   return outcome.failure.damage;
 }
 
-export async function succeed<T>(stage: JournalStage, begin: (done: Done<T>) => void): Promise<T> {
+export async function expectDiskSuccess<T>(
+  stage: JournalFixture,
+  begin: (done: Done<T>) => void,
+): Promise<T> {
   let outcome: DiskOutcome<T> | undefined;
   begin((settled) => {
     outcome = settled;
@@ -146,63 +152,65 @@ export async function succeed<T>(stage: JournalStage, begin: (done: Done<T>) => 
 }
 
 /** Lists the file names in the journal's folder that contain `part`, in order. */
-export async function names(stage: JournalStage, part: string): Promise<string[]> {
+export async function listJournalFiles(stage: JournalFixture, part: string): Promise<string[]> {
   const { disk } = stage.host;
-  const all = await succeed<readonly string[]>(stage, (done) => disk.list(`${stage.folder}/journal`, done));
+  const all = await expectDiskSuccess<readonly string[]>(stage, (done) =>
+    disk.list(`${stage.folder}/journal`, done),
+  );
   return all.filter((name) => name.includes(part)).sort();
 }
 
 /** Opens a file of the journal, and passes it to `change`. */
 export async function withFile<T>(
-  stage: JournalStage,
+  stage: JournalFixture,
   name: string,
   change: (file: DiskFile) => Promise<T>,
 ): Promise<T> {
   const path = `${stage.folder}/journal/${name}`;
   const { disk } = stage.host;
-  const file = await succeed<DiskFile>(stage, (done) => disk.open(path, { create: true }, done));
+  const file = await expectDiskSuccess<DiskFile>(stage, (done) => disk.open(path, { create: true }, done));
   const result = await change(file);
-  await succeed<void>(stage, (done) => file.close(done));
+  await expectDiskSuccess<void>(stage, (done) => file.close(done));
   return result;
 }
 
-export async function readAll(stage: JournalStage, name: string): Promise<Uint8Array> {
+export async function readAll(stage: JournalFixture, name: string): Promise<Uint8Array> {
   return withFile(stage, name, (file) =>
-    succeed<Uint8Array>(stage, (done) => file.read(0, 64 * 1024 * 1024, done)),
+    expectDiskSuccess<Uint8Array>(stage, (done) => file.read(0, 64 * 1024 * 1024, done)),
   );
 }
 
 /** Overwrites bytes of a file, or flips the bits of one byte if none are given. */
 export async function damageFile(
-  stage: JournalStage,
+  stage: JournalFixture,
   name: string,
   offset: number,
   bytes?: Uint8Array,
 ): Promise<void> {
   await withFile(stage, name, async (file) => {
-    const old = await succeed<Uint8Array>(stage, (done) => file.read(offset, 1, done));
+    const old = await expectDiskSuccess<Uint8Array>(stage, (done) => file.read(offset, 1, done));
     const written = bytes ?? new Uint8Array([~(old[0] ?? 0) & 0xff]);
-    await succeed<void>(stage, (done) => file.write(offset, written, done));
-    await succeed<void>(stage, (done) => file.sync(done));
+    await expectDiskSuccess<void>(stage, (done) => file.write(offset, written, done));
+    await expectDiskSuccess<void>(stage, (done) => file.sync(done));
   });
 }
 
-export function record(text: string, bytes = text.length): Uint8Array {
+export function textRecord(text: string, bytes = text.length): Uint8Array {
   const record = new Uint8Array(bytes).fill(46);
   for (let index = 0; index < text.length; index++) record[index] = text.charCodeAt(index);
   return record;
 }
 
 /** Returns the text that `record` encoded. */
-export function textOf(bytes: Uint8Array): string {
+export function recordTextOf(bytes: Uint8Array): string {
   return new TextDecoder().decode(bytes).replace(/\.+$/, '');
 }
 
-export function texts(records: readonly Uint8Array[]): string[] {
-  return records.map(textOf);
+export function recordTexts(records: readonly Uint8Array[]): string[] {
+  return records.map(recordTextOf);
 }
 
 /** Returns the labels `r<from>` up to but excluding `r<to>`. */
-export function labels(from: number, to: number): string[] {
+export function recordLabels(from: number, to: number): string[] {
   return Array.from({ length: to - from }, (_, index) => `r${from + index}`);
 }

@@ -2,9 +2,9 @@ import type { Disk, Host } from '../../../foundation/host/index.ts';
 import { Prng } from '../../../foundation/std/index.ts';
 import type { SimulatedHost, Simulation } from '../../../verification/simulator/index.ts';
 import { type Damage, type Journal, type JournalEvent, type OpenFailure, openJournal } from '../index.ts';
-import { History } from './history.ts';
+import { AppendHistory } from './history.ts';
 
-export interface SubjectOptions {
+export interface JournalUnderTestOptions {
   readonly simulation: Simulation;
   readonly segmentBytes: number;
   readonly olderSnapshots: 0 | 1;
@@ -17,10 +17,10 @@ export interface SubjectOptions {
 }
 
 /** A program with a journal on a simulated host that may crash. Its history survives the crashes. */
-export class Subject {
+export class JournalUnderTest {
   readonly host: SimulatedHost;
-  readonly history: History;
-  readonly #options: SubjectOptions;
+  readonly history: AppendHistory;
+  readonly #options: JournalUnderTestOptions;
   readonly #prng: Prng;
   /** The first problem found. */
   problem: string | undefined;
@@ -35,10 +35,10 @@ export class Subject {
   #incarnations = 0;
   #labels = 0;
 
-  constructor(options: SubjectOptions) {
+  constructor(options: JournalUnderTestOptions) {
     this.#options = options;
     this.#prng = new Prng(options.simulation.seed);
-    this.history = new History({ rots: options.rots });
+    this.history = new AppendHistory({ rots: options.rots });
     this.host = options.simulation.host('journal');
     this.host.boot((host) => this.#start(host));
   }

@@ -1,23 +1,23 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { chunksOf } from '../testing/core-disk.ts';
-import { entry } from '../testing/entries.ts';
+import { parseEntry } from '../testing/entries.ts';
 import { ListMachine } from '../testing/list-machine.ts';
 import { commandEntry } from '../wire.ts';
 import { AppliedState } from './applied-state.ts';
-import type { Entry } from './entry.ts';
-import { Log } from './log.ts';
+import type { LogEntry } from './entry.ts';
+import { InMemoryLog } from './log.ts';
 
-function logOf(...entries: readonly Entry[]): Log {
-  const log = new Log();
+function logOf(...entries: readonly LogEntry[]): InMemoryLog {
+  const log = new InMemoryLog();
   for (const each of entries) log.append(each);
   return log;
 }
 
-const request = (text: string, name: string): Entry => commandEntry(1, Buffer.from(text), name);
+const request = (text: string, name: string): LogEntry => commandEntry(1, Buffer.from(text), name);
 
 /** Applies the log up to `commit` and returns the result that each proposer receives. */
-function advanced(applied: AppliedState, log: Log, commit = log.lastIndex): string[] {
+function advanced(applied: AppliedState, log: InMemoryLog, commit = log.lastIndex): string[] {
   const told: string[] = [];
   applied.advance(log, commit, (at, { index, result }) =>
     told.push(`${at === index ? at : `${at} as ${index}`}:${Buffer.from(result)}`),
@@ -33,7 +33,7 @@ describe('AppliedState', () => {
       watched.push(`${term}/${index} ${command && Buffer.from(command)}`);
     };
     const applied = new AppliedState(list, 10, watch);
-    const log = logOf(entry('1'), entry('1a'), entry('2b'), entry('2c'));
+    const log = logOf(parseEntry('1'), parseEntry('1a'), parseEntry('2b'), parseEntry('2c'));
     expect(advanced(applied, log, 2)).toEqual(['1:', '2:0']);
     expect(advanced(applied, log, 2)).toEqual([]);
     expect(advanced(applied, log, 1)).toEqual([]);
@@ -52,7 +52,7 @@ describe('AppliedState', () => {
 
   it('does not deduplicate commands without a request id', () => {
     const list = new ListMachine();
-    advanced(new AppliedState(list, 10, undefined), logOf(entry('1a'), entry('1a')));
+    advanced(new AppliedState(list, 10, undefined), logOf(parseEntry('1a'), parseEntry('1a')));
     expect(list.texts).toEqual(['a', 'a']);
   });
 
@@ -73,6 +73,6 @@ describe('AppliedState', () => {
     const list = new ListMachine();
     list.apply = () => new Uint8Array(limits.resultBytesMax + 1);
     const applied = new AppliedState(list, 10, undefined);
-    expect(() => advanced(applied, logOf(entry('1a')))).toThrow('a result is at most 64 KiB long');
+    expect(() => advanced(applied, logOf(parseEntry('1a')))).toThrow('a result is at most 64 KiB long');
   });
 });

@@ -1,8 +1,8 @@
 import { assert, must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { StateMachine } from '../machine.ts';
-import type { Log } from './log.ts';
-import { type AppliedCommand, Requests } from './requests.ts';
+import type { InMemoryLog } from './log.ts';
+import { type AppliedCommand, DeduplicationTable } from './requests.ts';
 
 /** @internal Called for every applied entry, so that tests can check it. */
 export type WatchApplied = (index: number, term: number, command: Uint8Array | undefined) => void;
@@ -27,13 +27,13 @@ const empty = new Uint8Array(0);
  */
 export class AppliedState {
   readonly #machine: StateMachine;
-  readonly #requests: Requests;
+  readonly #requests: DeduplicationTable;
   readonly #watch: WatchApplied | undefined;
   #index = 0;
 
   constructor(machine: StateMachine, requestsMax: number, watch: WatchApplied | undefined) {
     this.#machine = machine;
-    this.#requests = new Requests(requestsMax);
+    this.#requests = new DeduplicationTable(requestsMax);
     this.#watch = watch;
   }
 
@@ -43,7 +43,11 @@ export class AppliedState {
   }
 
   /** Applies the log up to `commit`, and calls `applied` with the result of each entry. */
-  advance(log: Log, commit: number, applied: (index: number, effect: AppliedCommand) => void): void {
+  advance(
+    log: InMemoryLog,
+    commit: number,
+    applied: (index: number, effect: AppliedCommand) => void,
+  ): void {
     while (this.#index < commit) {
       const index = this.#index + 1;
       const entry = must(log.entryAt(index), 'a committed entry');

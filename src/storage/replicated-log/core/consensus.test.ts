@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import type { Message } from '../messages.ts';
+import type { RaftMessage } from '../messages.ts';
 import { CoreNetwork, decodeMessageInFlight, type MessageInFlight } from '../testing/core-network.ts';
 import { formatLog } from '../testing/entries.ts';
 
@@ -14,7 +14,7 @@ function led(options?: ConstructorParameters<typeof CoreNetwork>[1]): CoreNetwor
   return network;
 }
 
-function kindsOf(parcels: readonly MessageInFlight[]): (Message['kind'] | undefined)[] {
+function kindsOf(parcels: readonly MessageInFlight[]): (RaftMessage['kind'] | undefined)[] {
   return parcels.map((parcel) => decodeMessageInFlight(parcel)?.kind);
 }
 

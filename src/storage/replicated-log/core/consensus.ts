@@ -1,17 +1,17 @@
 import { limits } from '../limits.ts';
-import type { Message } from '../messages.ts';
+import type { RaftMessage } from '../messages.ts';
 import type { Election, RequestVote } from './election.ts';
-import type { Member, Position } from './entry.ts';
-import type { Change, ElectionCause, Proposal, Received, RequestToken } from './events.ts';
-import { type Append, handleAppend } from './follower.ts';
-import { LeaderTerm, type LeadOptions } from './leader-term.ts';
+import type { LogPosition, Member } from './entry.ts';
+import type { Change, ElectionCause, Proposal, ReceivedSnapshot, RequestToken } from './events.ts';
+import { type AppendMessage, handleAppend } from './follower.ts';
+import { LeaderTerm, type LeaderTermOptions } from './leader-term.ts';
 
 export type Role = 'follower' | 'candidate' | 'leader';
 
-export interface ConsensusOptions extends LeadOptions {
+export interface ConsensusOptions extends LeaderTermOptions {
   readonly election: Election;
   /** A replica whose log is behind this position must not lead; see `recovery.ts`. */
-  readonly floor: () => Position | undefined;
+  readonly floor: () => LogPosition | undefined;
 }
 
 /**
@@ -117,7 +117,7 @@ export class Consensus {
    * Handles a message, term first (Raft, 5.1): an older term is rejected, and a newer one makes this replica
    * a follower.
    */
-  hear(from: Member, message: Exclude<Message, { kind: 'recall' | 'recalled' }>): void {
+  hear(from: Member, message: Exclude<RaftMessage, { kind: 'recall' | 'recalled' }>): void {
     if (message.kind === 'request-vote') {
       this.#onRequestVote(from, message);
       return;
@@ -154,7 +154,7 @@ export class Consensus {
   }
 
   /** Replaces the local state with the leader's snapshot. Returns false if the snapshot has nothing new. */
-  install(from: Member, { term, head, chunks }: Received): boolean {
+  install(from: Member, { term, head, chunks }: ReceivedSnapshot): boolean {
     const { state, applied, outbox } = this.#options;
     if (term < state.term || this.#isSaving) return false;
     if (term > state.term) this.follow(term, 'another has a later term');
@@ -222,7 +222,7 @@ export class Consensus {
     this.#countVotes(false);
   }
 
-  #onAppend(from: Member, append: Append): void {
+  #onAppend(from: Member, append: AppendMessage): void {
     const { state, applied, outbox } = this.#options;
     this.#onLeaderContact(from);
     if (this.#isSaving) return;

@@ -2,13 +2,18 @@ import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
 import { forSeeds } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
-import { entries, seats } from '../testing/entries.ts';
+import { parseEntries, votersWithIds } from '../testing/entries.ts';
 import { Election } from './election.ts';
 import { PersistentState } from './persistent-state.ts';
 
 function electionOf(id: number, { log = '', seed = 1 } = {}) {
-  const state = new PersistentState({ id, seats: seats(1, 2, 3), append: () => {}, batchBytesMax: 1_000 });
-  state.replayEntries(1, entries(log));
+  const state = new PersistentState({
+    id,
+    seats: votersWithIds(1, 2, 3),
+    append: () => {},
+    batchBytesMax: 1_000,
+  });
+  state.replayEntries(1, parseEntries(log));
   return { state, election: new Election(state, new Prng(seed)) };
 }
 

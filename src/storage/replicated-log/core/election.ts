@@ -1,10 +1,10 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { Message } from '../messages.ts';
-import { comparePositions, type Position } from './entry.ts';
+import type { RaftMessage } from '../messages.ts';
+import { comparePositions, type LogPosition } from './entry.ts';
 import type { PersistentState } from './persistent-state.ts';
 
-export type RequestVote = Extract<Message, { kind: 'request-vote' }>;
+export type RequestVote = Extract<RaftMessage, { kind: 'request-vote' }>;
 
 /**
  * Leader election (Raft, 5.2, 5.4.1). A replica casts at most one vote in a term, and only for a log that is
@@ -75,7 +75,7 @@ export class Election {
   }
 
   /** Whether a candidate's log has every committed entry, as far as this replica knows. */
-  isUpToDate(last: Position, floor: Position | undefined): boolean {
+  isUpToDate(last: LogPosition, floor: LogPosition | undefined): boolean {
     if (floor !== undefined && comparePositions(last, floor) < 0) return false;
     return comparePositions(last, this.#state.log.last) >= 0;
   }

@@ -24,7 +24,7 @@ export interface Seat extends Member {
  * soon as it is in a log, committed or not (thesis, 4.1). `empty`: a new leader's first entry, which commits
  * its predecessors' entries (Raft, 5.4.2).
  */
-export type Entry = {
+export type LogEntry = {
   readonly term: number;
   /** The entry's form in the journal and in messages. A command's bytes are at its end. */
   readonly encoded: Uint8Array;
@@ -35,12 +35,12 @@ export type Entry = {
 );
 
 /** The position of a log's last entry. The replica with the later one can lead (Raft, 5.4.1). */
-export interface Position {
+export interface LogPosition {
   readonly term: number;
   readonly index: number;
 }
 
 /** Positive if the first position is more up to date, and 0 if they are equal. */
-export function comparePositions(one: Position, other: Position): number {
+export function comparePositions(one: LogPosition, other: LogPosition): number {
   return one.term - other.term || one.index - other.index;
 }

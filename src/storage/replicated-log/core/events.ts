@@ -14,14 +14,14 @@ export type Proposal = {
 };
 
 /** A complete snapshot received from another replica. */
-export interface Received {
+export interface ReceivedSnapshot {
   /** The leader's term. */
   readonly term: number;
   readonly head: SnapshotHead;
   readonly chunks: StateChunks;
 }
 
-export type Event = { readonly nowMs: number } & (
+export type ReplicaEvent = { readonly nowMs: number } & (
   | { readonly type: 'start'; readonly condition: DiskCondition }
   /** The time given by `wakeAtMs` has come. */
   | { readonly type: 'wake' }
@@ -46,7 +46,7 @@ export type Event = { readonly nowMs: number } & (
   | { readonly type: 'change'; readonly requester: RequestToken; readonly change: Change }
   /** A snapshot to a follower has been sent, or broke off. */
   | { readonly type: 'snapshot-sent'; readonly to: string }
-  | { readonly type: 'snapshot-received'; readonly from: string; readonly received: Received }
+  | { readonly type: 'snapshot-received'; readonly from: string; readonly received: ReceivedSnapshot }
   /** The received snapshot is on the local disk. */
   | { readonly type: 'snapshot-saved' }
   /** The recovery marker, which records that this disk has lost votes or entries, is durable. */
@@ -76,7 +76,7 @@ export type ChangeResult =
   /** The change was refused. `why` is a sentence for the operator. */
   | { readonly kind: 'refused'; readonly why: string };
 
-export type Effect =
+export type ReplicaEffect =
   | { readonly type: 'append'; readonly record: Uint8Array }
   | { readonly type: 'send'; readonly to: string; readonly kind: number; readonly payload: Uint8Array }
   | { readonly type: 'send-snapshot'; readonly to: string; readonly term: number }

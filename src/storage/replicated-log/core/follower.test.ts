@@ -1,20 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { decodeRecord, type LogRecord } from '../records.ts';
-import { entries, formatLog, seats } from '../testing/entries.ts';
+import { formatLog, parseEntries, votersWithIds } from '../testing/entries.ts';
 import { handleAppend } from './follower.ts';
 import { PersistentState } from './persistent-state.ts';
 
 function follower(log: string) {
   const records: LogRecord[] = [];
   const append = (record: Uint8Array): void => void records.push(decodeRecord(record));
-  const state = new PersistentState({ id: 1, seats: seats(1, 2), append, batchBytesMax: 1_000 });
-  state.replayEntries(1, entries(log));
+  const state = new PersistentState({ id: 1, seats: votersWithIds(1, 2), append, batchBytesMax: 1_000 });
+  state.replayEntries(1, parseEntries(log));
   /** Delivers an append whose previous entry is `term/index`. */
   const take = (behind: string, text: string, commit = 0) => {
     const [term = 0, index = 0] = behind.split('/').map(Number);
     const previous = { term, index };
     return handleAppend(state, commit, {
-      ...{ kind: 'append', term: 9, previous, commit, entries: entries(text) },
+      ...{ kind: 'append', term: 9, previous, commit, entries: parseEntries(text) },
     });
   };
   return { state, records, take };

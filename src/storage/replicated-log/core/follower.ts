@@ -1,8 +1,8 @@
 import { assert } from '../../../foundation/std/index.ts';
-import type { Message } from '../messages.ts';
+import type { RaftMessage } from '../messages.ts';
 import type { PersistentState } from './persistent-state.ts';
 
-export type Append = Extract<Message, { kind: 'append' }>;
+export type AppendMessage = Extract<RaftMessage, { kind: 'append' }>;
 
 /**
  * Makes the local log match the leader's (Raft, 5.3). Entries are accepted only after one that matches the
@@ -12,7 +12,7 @@ export type Append = Extract<Message, { kind: 'append' }>;
 export function handleAppend(
   state: PersistentState,
   commit: number,
-  { previous, entries }: Append,
+  { previous, entries }: AppendMessage,
 ): { readonly match: number } | { readonly hint: { readonly term: number; readonly index: number } } {
   const { log } = state;
   // Entries covered by a snapshot were committed, so they are the same on all replicas.

@@ -1,24 +1,24 @@
 import { type LogBuffers, limits } from '../limits.ts';
-import type { Message } from '../messages.ts';
+import type { RaftMessage } from '../messages.ts';
 import type { AppliedState } from './applied-state.ts';
 import type { Member } from './entry.ts';
 import type { Change, Proposal, RequestToken } from './events.ts';
 import { Leadership } from './leadership.ts';
 import { LeadershipTransfer } from './leadership-transfer.ts';
-import type { Outbox } from './outbox.ts';
+import type { EffectOutbox } from './outbox.ts';
 import type { PersistentState } from './persistent-state.ts';
 import { Reconfiguration } from './reconfiguration.ts';
 
-export interface LeadOptions {
+export interface LeaderTermOptions {
   readonly state: PersistentState;
   readonly applied: AppliedState;
-  readonly outbox: Outbox;
+  readonly outbox: EffectOutbox;
   readonly buffers: LogBuffers;
 }
 
 /** One term as leader: it handles proposals, reads and membership changes until it steps down. */
 export class LeaderTerm {
-  readonly #options: LeadOptions;
+  readonly #options: LeaderTermOptions;
   readonly #leadership: Leadership;
   readonly #handover: LeadershipTransfer;
   readonly #reconfiguration: Reconfiguration;
@@ -26,7 +26,7 @@ export class LeaderTerm {
   #checkAtMs: number;
   #refusing: 'full' | 'busy' | undefined;
 
-  constructor(options: LeadOptions, refusing: 'full' | 'busy' | undefined) {
+  constructor(options: LeaderTermOptions, refusing: 'full' | 'busy' | undefined) {
     const { state, outbox } = options;
     this.#options = options;
     this.#refusing = refusing;
@@ -93,7 +93,7 @@ export class LeaderTerm {
     this.#refusing = refusing;
   }
 
-  hear(from: Member, message: Message): void {
+  hear(from: Member, message: RaftMessage): void {
     const { outbox, applied } = this.#options;
     const progress = this.#leadership.progressOf(from.id);
     if (progress === undefined) return;

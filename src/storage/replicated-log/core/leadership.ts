@@ -2,9 +2,9 @@ import { type LogBuffers, limits } from '../limits.ts';
 import { commandEntry, emptyEntry, membersEntry } from '../wire.ts';
 import type { Member, Seat } from './entry.ts';
 import type { Proposal, RequestToken } from './events.ts';
-import type { Outbox } from './outbox.ts';
+import type { EffectOutbox } from './outbox.ts';
 import type { PersistentState } from './persistent-state.ts';
-import { Progress } from './progress.ts';
+import { FollowerProgress } from './progress.ts';
 
 interface Read {
   readonly requester: RequestToken;
@@ -17,7 +17,7 @@ interface Read {
 
 export interface LeadershipOptions {
   readonly state: PersistentState;
-  readonly outbox: Outbox;
+  readonly outbox: EffectOutbox;
   readonly buffers: LogBuffers;
 }
 
@@ -29,7 +29,7 @@ export interface LeadershipOptions {
 export class Leadership {
   readonly term: number;
   readonly #options: LeadershipOptions;
-  readonly #progress = new Map<number, Progress>();
+  readonly #progress = new Map<number, FollowerProgress>();
   readonly #requesters = new Map<number, RequestToken>();
   readonly #reads: Read[] = [];
   #proposedBytes = 0;
@@ -130,7 +130,7 @@ export class Leadership {
     }
   }
 
-  progressOf(id: number): Progress | undefined {
+  progressOf(id: number): FollowerProgress | undefined {
     return this.#progress.get(id);
   }
 
@@ -211,7 +211,8 @@ export class Leadership {
       if (!others.some((seat) => seat.id === id)) this.#progress.delete(id);
     }
     for (const { id } of others) {
-      if (!this.#progress.has(id)) this.#progress.set(id, new Progress(state.log.lastIndex, outbox.nowMs));
+      if (!this.#progress.has(id))
+        this.#progress.set(id, new FollowerProgress(state.log.lastIndex, outbox.nowMs));
     }
   }
 }

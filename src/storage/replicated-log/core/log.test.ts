@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { forSeeds } from '../../../foundation/std/testing/index.ts';
-import { entries, entry, formatEntry, formatLog } from '../testing/entries.ts';
-import { Log } from './log.ts';
+import { formatEntry, formatLog, parseEntries, parseEntry } from '../testing/entries.ts';
+import { InMemoryLog } from './log.ts';
 
-function logOf(text: string, base = { term: 0, index: 0 }): Log {
-  const log = new Log(base);
-  for (const each of entries(text)) log.append(each);
+function logOf(text: string, base = { term: 0, index: 0 }): InMemoryLog {
+  const log = new InMemoryLog(base);
+  for (const each of parseEntries(text)) log.append(each);
   return log;
 }
 
@@ -21,7 +21,7 @@ function bytesBehind(model: Model, index: number): number {
 describe('a log', () => {
   it('matches an array model under random appends, truncations and compactions', () => {
     forSeeds(20, (prng) => {
-      const log = new Log();
+      const log = new InMemoryLog();
       // The first element represents the base.
       const model = [{ term: 0, word: '', bytes: 0 }];
       let base = 0;
@@ -37,7 +37,7 @@ describe('a log', () => {
           base = Math.max(base, index);
         } else {
           const term = (model.at(-1)?.term ?? 0) + (prng.chance(0.2) ? 1 : 0);
-          const each = entry(`${term}c${step}`);
+          const each = parseEntry(`${term}c${step}`);
           log.append(each);
           model.push({ term, word: formatEntry(each), bytes: each.encoded.byteLength });
         }
@@ -80,7 +80,7 @@ describe('a log', () => {
 
   it('returns batches within the byte limit, but of at least one entry', () => {
     const log = logOf('1aaaa 1bbbb 1cccc');
-    const { byteLength } = entry('1aaaa').encoded;
+    const { byteLength } = parseEntry('1aaaa').encoded;
     const batch = (index: number, bytesMax: number): string =>
       log.batch(index, bytesMax).map(formatEntry).join(' ');
     expect(batch(1, 2 * byteLength)).toBe('1aaaa 1bbbb');
@@ -98,7 +98,7 @@ describe('a log', () => {
       { term: 4, index: 9 },
       '',
     ]);
-    log.append(entry('4x'));
+    log.append(parseEntry('4x'));
     expect(log.entryAt(10)?.term).toBe(4);
   });
 

@@ -1,5 +1,5 @@
 import { assert, must } from '../../../foundation/std/index.ts';
-import type { Entry, Position } from './entry.ts';
+import type { LogEntry, LogPosition } from './entry.ts';
 
 /** How many entries, or bytes of them, are dropped at the front before memory is moved. */
 const shiftEntriesMin = 1_024;
@@ -10,25 +10,25 @@ const shiftBytesMin = 1024 * 1024;
  * end, truncated there when they conflict with a leader's (Raft, 5.3), and dropped at the front when
  * snapshots cover them. It knows nothing of commitment or disks.
  */
-export class Log {
-  #base: Position;
-  #entries: Entry[] = [];
+export class InMemoryLog {
+  #base: LogPosition;
+  #entries: LogEntry[] = [];
   /** Entries at the front of the array that are dropped already. */
   #dropped = 0;
   #droppedBytes = 0;
   /** Total size of the entries in the array. */
   #bytes = 0;
 
-  constructor(base: Position = { term: 0, index: 0 }) {
+  constructor(base: LogPosition = { term: 0, index: 0 }) {
     this.#base = base;
   }
 
   /** The position of the last compacted entry. */
-  get base(): Position {
+  get base(): LogPosition {
     return this.#base;
   }
 
-  get last(): Position {
+  get last(): LogPosition {
     const last = this.#entries.length > this.#dropped ? this.#entries.at(-1) : undefined;
     return last === undefined ? this.#base : { term: last.term, index: this.lastIndex };
   }
@@ -43,13 +43,13 @@ export class Log {
     return this.entryAt(index)?.term;
   }
 
-  entryAt(index: number): Entry | undefined {
+  entryAt(index: number): LogEntry | undefined {
     return index <= this.#base.index
       ? undefined
       : this.#entries[index - this.#base.index - 1 + this.#dropped];
   }
 
-  append(entry: Entry): void {
+  append(entry: LogEntry): void {
     const before = this.#entries.length > this.#dropped ? this.#entries.at(-1) : undefined;
     assert(entry.term >= (before ?? this.#base).term, 'terms in a log never fall');
     this.#entries.push(entry);
@@ -63,8 +63,8 @@ export class Log {
   }
 
   /** Returns the entries from `index` on that fit into `bytesMax`, but at least one. */
-  batch(index: number, bytesMax: number): Entry[] {
-    const batch: Entry[] = [];
+  batch(index: number, bytesMax: number): LogEntry[] {
+    const batch: LogEntry[] = [];
     let bytes = 0;
     for (let at = index; at <= this.lastIndex; at++) {
       const entry = must(this.entryAt(at), 'an entry of the log');
@@ -76,7 +76,7 @@ export class Log {
   }
 
   /** Returns all entries after `index`, for a snapshot that is written while the log grows. */
-  tail(index: number): Entry[] {
+  tail(index: number): LogEntry[] {
     return this.#entries.slice(index - this.#base.index + this.#dropped);
   }
 
@@ -110,7 +110,7 @@ export class Log {
   }
 
   /** Restarts the log after a snapshot received from another replica. */
-  reset(base: Position): void {
+  reset(base: LogPosition): void {
     this.#base = base;
     this.#entries = [];
     this.#dropped = 0;
@@ -122,7 +122,7 @@ export class Log {
    * Returns the last position at or before `index` whose term is at most `term`. The other log cannot match
    * beyond it, so the leader skips conflicting entries instead of probing each one (Raft, 5.3).
    */
-  lastUpTo(term: number, index: number): Position {
+  lastUpTo(term: number, index: number): LogPosition {
     let at = Math.min(index, this.lastIndex);
     while (at > this.#base.index && must(this.termAt(at), 'a term') > term) at--;
     return { index: at, term: this.termAt(at) ?? 0 };

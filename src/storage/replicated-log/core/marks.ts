@@ -3,7 +3,7 @@
  * mark, in every message. One that returns with a lower mark than its peers remember has a new disk or an old
  * copy, and has lost promises.
  */
-export class PeerPromises {
+export class PeerDurableCounts {
   readonly #marks = new Map<number, number>();
   #isChanged = false;
 

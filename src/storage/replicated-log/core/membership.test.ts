@@ -1,48 +1,48 @@
 import { describe, expect, it } from 'vitest';
 import { forSeeds } from '../../../foundation/std/testing/index.ts';
-import { seats } from '../testing/entries.ts';
+import { votersWithIds } from '../testing/entries.ts';
 import { Membership } from './membership.ts';
 
-const withLearner = [...seats(1, 2), { id: 3, address: 'r3', isVoter: false }];
+const withLearner = [...votersWithIds(1, 2), { id: 3, address: 'r3', isVoter: false }];
 
 describe('Membership', () => {
   it('follows the latest configuration entry and reverts when it is truncated', () => {
-    const membership = new Membership(seats(1));
-    membership.change(3, seats(1, 2));
-    membership.change(7, seats(1, 2, 3));
-    expect([membership.index, membership.seats]).toEqual([7, seats(1, 2, 3)]);
+    const membership = new Membership(votersWithIds(1));
+    membership.change(3, votersWithIds(1, 2));
+    membership.change(7, votersWithIds(1, 2, 3));
+    expect([membership.index, membership.seats]).toEqual([7, votersWithIds(1, 2, 3)]);
     membership.truncate(8);
     expect(membership.index).toBe(7);
     membership.truncate(7);
-    expect([membership.index, membership.seats]).toEqual([3, seats(1, 2)]);
+    expect([membership.index, membership.seats]).toEqual([3, votersWithIds(1, 2)]);
     membership.truncate(1);
-    expect([membership.index, membership.seats]).toEqual([0, seats(1)]);
+    expect([membership.index, membership.seats]).toEqual([0, votersWithIds(1)]);
   });
 
   it('returns the configuration at any index still in the log', () => {
-    const membership = new Membership(seats(1));
-    membership.change(3, seats(1, 2));
-    membership.change(7, seats(1, 2, 3));
+    const membership = new Membership(votersWithIds(1));
+    membership.change(3, votersWithIds(1, 2));
+    membership.change(7, votersWithIds(1, 2, 3));
     expect([2, 3, 6, 7, 99].map((index) => membership.seatsAt(index).length)).toEqual([1, 2, 2, 3, 3]);
     membership.dropUntil(5);
     expect([5, 7].map((index) => membership.seatsAt(index).length)).toEqual([2, 3]);
     expect(() => membership.seatsAt(2)).toThrow('the seats at the base of the log');
     membership.truncate(6);
-    expect(membership.seats).toEqual(seats(1, 2));
+    expect(membership.seats).toEqual(votersWithIds(1, 2));
   });
 
   it('resets to the configuration of a snapshot', () => {
-    const membership = new Membership(seats(1));
-    membership.change(3, seats(1, 2));
-    membership.reset(50, seats(4, 5));
-    expect([membership.index, membership.seats]).toEqual([50, seats(4, 5)]);
+    const membership = new Membership(votersWithIds(1));
+    membership.change(3, votersWithIds(1, 2));
+    membership.reset(50, votersWithIds(4, 5));
+    expect([membership.index, membership.seats]).toEqual([50, votersWithIds(4, 5)]);
     membership.truncate(51);
-    expect(membership.seats).toEqual(seats(4, 5));
+    expect(membership.seats).toEqual(votersWithIds(4, 5));
   });
 
   it('excludes learners from majorities', () => {
     const membership = new Membership(withLearner);
-    expect(membership.voters).toEqual(seats(1, 2));
+    expect(membership.voters).toEqual(votersWithIds(1, 2));
     expect([1, 3, 9].map((id) => membership.isVoter(id))).toEqual([true, false, false]);
     expect(membership.isMajority(({ id }) => id !== 2)).toBe(false);
     expect(membership.isMajority(({ id }) => id !== 3)).toBe(true);
@@ -58,7 +58,7 @@ describe('Membership', () => {
   it('computes the highest value that a majority has reached', () => {
     forSeeds(100, (prng) => {
       const ids = Array.from({ length: 1 + prng.below(7) }, (_, index) => index + 1);
-      const membership = new Membership(seats(...ids));
+      const membership = new Membership(votersWithIds(...ids));
       const reached = new Map(ids.map((id) => [id, prng.below(10)]));
       const most = membership.reachedByMajority(({ id }) => reached.get(id) ?? 0);
       const have = (number: number): boolean =>

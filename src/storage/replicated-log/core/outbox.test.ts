@@ -1,16 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { decodeMessage } from '../messages.ts';
-import { seats } from '../testing/entries.ts';
+import { votersWithIds } from '../testing/entries.ts';
 import type { Seat } from './entry.ts';
-import { Outbox } from './outbox.ts';
+import { EffectOutbox } from './outbox.ts';
 import { PersistentState } from './persistent-state.ts';
 
-const [r1] = seats(1) as [Seat];
+const [r1] = votersWithIds(1) as [Seat];
 
 function fresh() {
-  const outbox = new Outbox();
-  const state = new PersistentState({ id: 2, seats: seats(1, 2), append: () => {}, batchBytesMax: 1_000 });
+  const outbox = new EffectOutbox();
+  const state = new PersistentState({
+    id: 2,
+    seats: votersWithIds(1, 2),
+    append: () => {},
+    batchBytesMax: 1_000,
+  });
   outbox.belongTo(state);
   outbox.begin(0);
   outbox.linked.add('r1');

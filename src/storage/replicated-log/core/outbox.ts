@@ -1,16 +1,16 @@
 import { must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { encodeMessage, type Message, messageKinds } from '../messages.ts';
+import { encodeMessage, messageKinds, type RaftMessage } from '../messages.ts';
 import type { Member } from './entry.ts';
-import type { Effect, Report } from './events.ts';
+import type { ReplicaEffect, Report } from './events.ts';
 import type { PersistentState } from './persistent-state.ts';
 
 /** Collects the effects of one step in order, and holds the time of that step. */
-export class Outbox {
+export class EffectOutbox {
   nowMs = 0;
   /** The addresses of the connected peers. */
   readonly linked = new Set<string>();
-  #effects: Effect[] = [];
+  #effects: ReplicaEffect[] = [];
   #state: PersistentState | undefined;
 
   /**
@@ -26,11 +26,11 @@ export class Outbox {
     this.#effects = [];
   }
 
-  get effects(): readonly Effect[] {
+  get effects(): readonly ReplicaEffect[] {
     return this.#effects;
   }
 
-  push(effect: Effect): void {
+  push(effect: ReplicaEffect): void {
     this.#effects.push(effect);
   }
 
@@ -38,7 +38,7 @@ export class Outbox {
     this.#effects.push({ type: 'report', report });
   }
 
-  send(to: string, message: Message): void {
+  send(to: string, message: RaftMessage): void {
     if (!this.linked.has(to)) return;
     const payload = encodeMessage(message, must(this.#state, 'whose outbox this is'));
     this.#effects.push({ type: 'send', to, kind: messageKinds[message.kind], payload });
@@ -50,7 +50,7 @@ export class Outbox {
    * full disk, votes and heartbeat responses are dropped so that they do not pile up; they will be requested
    * again. Acknowledgements of entries are bounded by how many entries a leader sends.
    */
-  promise(to: Member, message: Message): void {
+  promise(to: Member, message: RaftMessage): void {
     const state = this.#state;
     if (message.kind !== 'appended' && (state?.waiting ?? 0) >= limits.promisesMax) return;
     const term = state?.term;

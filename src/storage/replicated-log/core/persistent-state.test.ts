@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../foundation/std/index.ts';
 import { forSeeds } from '../../../foundation/std/testing/index.ts';
 import { decodeRecord, type LogRecord } from '../records.ts';
-import { entries, entry, formatEntry, formatLog, seats } from '../testing/entries.ts';
+import { formatEntry, formatLog, parseEntries, parseEntry, votersWithIds } from '../testing/entries.ts';
 import { membersEntry } from '../wire.ts';
 import { PersistentState } from './persistent-state.ts';
 
@@ -10,7 +10,7 @@ import { PersistentState } from './persistent-state.ts';
 function fresh(batchBytesMax = 1_000): { state: PersistentState; records: LogRecord[] } {
   const records: LogRecord[] = [];
   const append = (record: Uint8Array): void => void records.push(decodeRecord(record));
-  const state = new PersistentState({ id: 1, seats: seats(1, 2, 3), append, batchBytesMax });
+  const state = new PersistentState({ id: 1, seats: votersWithIds(1, 2, 3), append, batchBytesMax });
   return { state, records };
 }
 
@@ -21,7 +21,7 @@ function replayed(records: readonly LogRecord[]): PersistentState {
 }
 
 function add(state: PersistentState, text: string): void {
-  for (const each of entries(text)) state.add(each);
+  for (const each of parseEntries(text)) state.add(each);
 }
 
 function shown(record: LogRecord | undefined): string {
@@ -41,8 +41,8 @@ describe('PersistentState', () => {
         else if (die === 1 && last.index > base.index) {
           state.truncate(base.index + 1 + prng.below(last.index - base.index));
           // Truncated entries leave the disk only when a leader's entries overwrite them.
-          state.add(entry(`${last.term + 1}`));
-        } else if (die === 2) state.add(membersEntry(last.term, seats(1, prng.below(9) + 2)));
+          state.add(parseEntry(`${last.term + 1}`));
+        } else if (die === 2) state.add(membersEntry(last.term, votersWithIds(1, prng.below(9) + 2)));
         else if (die === 3) state.marks.hear(2 + prng.below(2), prng.below(100));
         else add(state, `${last.term}c${step}`);
         if (prng.chance(0.5)) state.write();
@@ -60,7 +60,7 @@ describe('PersistentState', () => {
   });
 
   it('splits entries into records at the batch size limit', () => {
-    const { state, records } = fresh(2 * entry('1a').encoded.byteLength);
+    const { state, records } = fresh(2 * parseEntry('1a').encoded.byteLength);
     add(state, '1a 1b 1c');
     expect(records).toEqual([]);
     expect(state.hasUnwritten).toBe(true);
@@ -132,7 +132,7 @@ describe('a snapshot of the persistent state', () => {
   it('a snapshot describes the state at an index and counts promises that are not yet durable', () => {
     const { state } = fresh();
     add(state, '1 1x');
-    state.add(membersEntry(1, seats(1, 2)));
+    state.add(membersEntry(1, votersWithIds(1, 2)));
     state.vote({ term: 2, vote: 3 });
     state.write();
     state.marks.hear(2, 5);
@@ -142,9 +142,9 @@ describe('a snapshot of the persistent state', () => {
       mark: 2,
       marks: new Map([[2, 5]]),
       base: { term: 1, index: 2 },
-      seats: seats(1, 2, 3),
+      seats: votersWithIds(1, 2, 3),
     });
-    expect(state.head(3).seats).toEqual(seats(1, 2));
+    expect(state.head(3).seats).toEqual(votersWithIds(1, 2));
   });
 
   it('a snapshot makes replay skip the records that it covers', () => {
@@ -159,15 +159,15 @@ describe('a snapshot of the persistent state', () => {
 
   it('a snapshot rejects a gap before the replayed entries', () => {
     const state = replayed([]);
-    expect(() => state.replayEntries(2, entries('1b'))).toThrow(MalformedBytes);
+    expect(() => state.replayEntries(2, parseEntries('1b'))).toThrow(MalformedBytes);
   });
 
   it('a snapshot from another replica replaces the log and the members but not the ballot', () => {
     const { state, records } = fresh();
     state.vote({ term: 3, vote: 2 });
     add(state, '1a 1b');
-    state.reset({ term: 2, index: 9 }, seats(4, 5));
-    expect([state.log.last, state.membership.seats]).toEqual([{ term: 2, index: 9 }, seats(4, 5)]);
+    state.reset({ term: 2, index: 9 }, votersWithIds(4, 5));
+    expect([state.log.last, state.membership.seats]).toEqual([{ term: 2, index: 9 }, votersWithIds(4, 5)]);
     expect([state.ballot, state.hasUnwritten]).toEqual([{ term: 3, vote: 2 }, false]);
     add(state, '3c');
     state.write();

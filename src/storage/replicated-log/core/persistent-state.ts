@@ -1,9 +1,9 @@
 import { MalformedBytes, must } from '../../../foundation/std/index.ts';
 import { encodeRecord, type LogRecord, type SnapshotHead } from '../records.ts';
-import type { Ballot } from './ballot.ts';
-import type { Entry, Position, Seat } from './entry.ts';
-import { Log } from './log.ts';
-import { PeerPromises } from './marks.ts';
+import type { TermAndVote } from './ballot.ts';
+import type { LogEntry, LogPosition, Seat } from './entry.ts';
+import { InMemoryLog } from './log.ts';
+import { PeerDurableCounts } from './marks.ts';
 import { Membership } from './membership.ts';
 
 export interface PersistentStateOptions {
@@ -21,11 +21,11 @@ export interface PersistentStateOptions {
  */
 export class PersistentState {
   readonly id: number;
-  readonly log = new Log();
+  readonly log = new InMemoryLog();
   readonly membership: Membership;
-  marks = new PeerPromises();
+  marks = new PeerDurableCounts();
   readonly #options: PersistentStateOptions;
-  #ballot: Ballot = { term: 0, vote: undefined };
+  #ballot: TermAndVote = { term: 0, vote: undefined };
   #owner: number | undefined;
   /** The last entry passed to the journal. */
   #written = 0;
@@ -43,7 +43,7 @@ export class PersistentState {
     this.membership = new Membership(options.seats);
   }
 
-  get ballot(): Ballot {
+  get ballot(): TermAndVote {
     return this.#ballot;
   }
 
@@ -85,7 +85,7 @@ export class PersistentState {
     this.#append({ kind: 'owner', id: this.id });
   }
 
-  vote(ballot: Ballot): void {
+  vote(ballot: TermAndVote): void {
     this.#ballot = ballot;
     this.#append({ kind: 'ballot', ballot });
   }
@@ -101,7 +101,7 @@ export class PersistentState {
   }
 
   /** Puts an entry at the end of the log; it is written with the next `write`. */
-  add(entry: Entry): void {
+  add(entry: LogEntry): void {
     this.log.append(entry);
     if (entry.kind === 'members') this.membership.change(this.log.lastIndex, entry.seats);
   }
@@ -143,7 +143,7 @@ export class PersistentState {
   }
 
   /** Replaces the log with another replica's snapshot. */
-  reset(base: Position, seats: readonly Seat[]): void {
+  reset(base: LogPosition, seats: readonly Seat[]): void {
     this.log.reset(base);
     this.membership.reset(base.index, seats);
     this.#written = base.index;
@@ -167,7 +167,7 @@ export class PersistentState {
     this.#owner = head.id;
     this.#ballot = head.ballot;
     this.#mark = head.mark;
-    this.marks = new PeerPromises(head.marks);
+    this.marks = new PeerDurableCounts(head.marks);
     this.reset(head.base, head.seats);
   }
 
@@ -181,7 +181,7 @@ export class PersistentState {
         this.#mark++;
         break;
       case 'marks':
-        this.marks = new PeerPromises(record.marks);
+        this.marks = new PeerDurableCounts(record.marks);
         this.#mark = Math.max(this.#mark, record.marks.get(this.id) ?? 0);
         break;
       case 'entries':
@@ -196,7 +196,7 @@ export class PersistentState {
    * records that follow it in the journal, because they waited for disk space. Each of those is then replayed
    * on top of its own effect, and entries that the last of them truncated must not reappear.
    */
-  replayEntries(first: number, entries: readonly Entry[]): void {
+  replayEntries(first: number, entries: readonly LogEntry[]): void {
     const { log } = this;
     const from = Math.max(first, log.base.index + 1);
     if (from > log.lastIndex + 1) throw new MalformedBytes('Entries of the log are missing.');

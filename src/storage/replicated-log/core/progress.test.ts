@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { Progress } from './progress.ts';
+import { FollowerProgress } from './progress.ts';
 
 const inFlightMax = 2;
 
 /** Returns the progress of a follower that has acknowledged entries up to index 10. */
-function replicating(): Progress {
-  const progress = new Progress(8, 0);
+function replicating(): FollowerProgress {
+  const progress = new FollowerProgress(8, 0);
   progress.appended(10, 100);
   return progress;
 }
 
 describe("the leader's Progress of a follower", () => {
   it('probes with one message at a time until the logs match', () => {
-    const progress = new Progress(8, 0);
+    const progress = new FollowerProgress(8, 0);
     expect([progress.state, progress.next, progress.mayTake(inFlightMax)]).toEqual(['probing', 8, true]);
     progress.sent(9);
     expect([progress.next, progress.mayTake(inFlightMax)]).toEqual([8, false]);
@@ -23,7 +23,7 @@ describe("the leader's Progress of a follower", () => {
   });
 
   it('probes again after a heartbeat response, since the first response may be lost', () => {
-    const progress = new Progress(8, 0);
+    const progress = new FollowerProgress(8, 0);
     progress.sent(9);
     progress.heard(1);
     expect(progress.mayTake(inFlightMax)).toBe(true);
@@ -57,7 +57,7 @@ describe("the leader's Progress of a follower", () => {
   });
 
   it('pauses during a snapshot and then probes after its index', () => {
-    const progress = new Progress(8, 0);
+    const progress = new FollowerProgress(8, 0);
     progress.sendingSnapshot(20);
     expect([progress.state, progress.mayTake(inFlightMax)]).toEqual(['snapshot', false]);
     progress.rejected(5);

@@ -3,7 +3,7 @@
  * point where the logs diverge, one message at a time. `replicating`: entries are pipelined (thesis, 10.2.1).
  * `snapshot`: the follower needs entries that have been compacted.
  */
-export class Progress {
+export class FollowerProgress {
   /** The highest index that the follower has replicated durably. */
   match = 0;
   next: number;

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 import { isMemberId, type Seat } from './entry.ts';
 import type { Change, ChangeResult, RequestToken } from './events.ts';
 import type { Leadership } from './leadership.ts';
-import type { Outbox } from './outbox.ts';
+import type { EffectOutbox } from './outbox.ts';
 import type { PersistentState } from './persistent-state.ts';
 
 /**
@@ -13,10 +13,10 @@ import type { PersistentState } from './persistent-state.ts';
 export class Reconfiguration {
   readonly #state: PersistentState;
   readonly #leadership: Leadership;
-  readonly #outbox: Outbox;
+  readonly #outbox: EffectOutbox;
   #pending: { readonly requester: RequestToken; readonly change: Change } | undefined;
 
-  constructor(state: PersistentState, leadership: Leadership, outbox: Outbox) {
+  constructor(state: PersistentState, leadership: Leadership, outbox: EffectOutbox) {
     this.#state = state;
     this.#leadership = leadership;
     this.#outbox = outbox;

@@ -1,9 +1,9 @@
 import { limits } from '../limits.ts';
-import type { Message } from '../messages.ts';
-import { comparePositions, type Position, type Seat } from './entry.ts';
+import type { RaftMessage } from '../messages.ts';
+import { comparePositions, type LogPosition, type Seat } from './entry.ts';
 import type { PersistentState } from './persistent-state.ts';
 
-export type RecalledMessage = Extract<Message, { kind: 'recalled' }>;
+export type RecoveryResponse = Extract<RaftMessage, { kind: 'recalled' }>;
 
 /**
  * `doubted`: the disk is damaged, or has the recovery marker of an earlier incarnation. `blank`: the disk is
@@ -11,7 +11,7 @@ export type RecalledMessage = Extract<Message, { kind: 'recalled' }>;
  */
 export type DiskCondition = 'whole' | 'doubted' | 'blank';
 
-export type Verdict =
+export type RecoveryVerdict =
   | 'waiting'
   /** The disk has lost votes or entries. That must be recorded before the replica makes new ones. */
   | 'forgotten'
@@ -32,17 +32,17 @@ export type Verdict =
  *
  * A new group starts the same way: every replica finds that all disks are empty.
  */
-export class Recovery {
+export class ReplicaRecovery {
   readonly #state: PersistentState;
   readonly #timeoutMs: number;
   /** Responses by address, because a responder may be unknown to this disk. */
-  readonly #responses = new Map<string, RecalledMessage>();
+  readonly #responses = new Map<string, RecoveryResponse>();
   #condition: DiskCondition;
   #sinceMs = 0;
   #requestAtMs = 0;
   /** When the responses were last evaluated. */
   #judgedMs = 0;
-  #floor: Position | undefined;
+  #floor: LogPosition | undefined;
   /** The result of the recovery is being written to disk. */
   #isBeingNoted = false;
   #isOver = false;
@@ -72,7 +72,7 @@ export class Recovery {
   }
 
   /** No replica whose log is behind this position gets a vote, including this one. */
-  get floor(): Position | undefined {
+  get floor(): LogPosition | undefined {
     return this.#floor;
   }
 
@@ -99,7 +99,7 @@ export class Recovery {
     this.#requestAtMs = 0;
   }
 
-  answered(from: string, response: RecalledMessage): void {
+  answered(from: string, response: RecoveryResponse): void {
     if (!this.#isOver) this.#responses.set(from, response);
   }
 
@@ -107,7 +107,7 @@ export class Recovery {
     this.#isBeingNoted = false;
   }
 
-  judge(nowMs: number): Verdict {
+  judge(nowMs: number): RecoveryVerdict {
     this.#judgedMs = nowMs;
     if (this.#isOver) return 'done';
     if (this.#isBeingNoted) return 'waiting';
@@ -132,7 +132,7 @@ export class Recovery {
     return true;
   }
 
-  #hasForgotten(responses: readonly RecalledMessage[]): boolean {
+  #hasForgotten(responses: readonly RecoveryResponse[]): boolean {
     if (responses.some(({ mark }) => mark > this.#state.mark)) return true;
     // If any peer has data, this empty disk has replaced an earlier one.
     return this.#condition === 'blank' && responses.some(({ isBlank }) => !isBlank);
@@ -168,7 +168,7 @@ export class Recovery {
     );
   }
 
-  #learn(responses: readonly RecalledMessage[]): void {
+  #learn(responses: readonly RecoveryResponse[]): void {
     const { term } = this.#state;
     const highest = Math.max(term, ...responses.map((response) => response.term));
     this.#state.vote({ term: highest, vote: 'nobody' });

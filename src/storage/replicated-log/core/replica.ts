@@ -6,10 +6,10 @@ import { AppliedState, type WatchApplied } from './applied-state.ts';
 import { Consensus, type Role } from './consensus.ts';
 import { Election } from './election.ts';
 import type { Member, Seat } from './entry.ts';
-import type { Effect, Event } from './events.ts';
-import { Outbox } from './outbox.ts';
+import type { ReplicaEffect, ReplicaEvent } from './events.ts';
+import { EffectOutbox } from './outbox.ts';
 import { PersistentState } from './persistent-state.ts';
-import { type DiskCondition, Recovery } from './recovery.ts';
+import { type DiskCondition, ReplicaRecovery } from './recovery.ts';
 
 export interface ReplicaOptions {
   readonly id: number;
@@ -30,14 +30,14 @@ export interface ReplicaOptions {
  * Invariant: a vote or the acknowledgement of an entry is sent only once it is durable.
  * @internal
  */
-export class Replica implements Core<Event, Effect> {
+export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   readonly state: PersistentState;
   readonly applied: AppliedState;
   readonly #options: ReplicaOptions;
-  readonly #outbox = new Outbox();
+  readonly #outbox = new EffectOutbox();
   readonly #election: Election;
   readonly #consensus: Consensus;
-  #recovery: Recovery | undefined;
+  #recovery: ReplicaRecovery | undefined;
   #isStranger = false;
   #marksAtMs = Number.POSITIVE_INFINITY;
   #reported: Shown = { role: 'follower', term: 0, leader: undefined, isLeading: false, seatsAt: 0 };
@@ -91,7 +91,7 @@ export class Replica implements Core<Event, Effect> {
     return Math.min(this.#consensus.wakeAtMs, recallAtMs, this.#marksAtMs);
   }
 
-  step(event: Event): readonly Effect[] {
+  step(event: ReplicaEvent): readonly ReplicaEffect[] {
     this.#outbox.begin(event.nowMs);
     this.#take(event);
     // A new proposal or read has not been written or sent yet, so it cannot have enabled any progress.
@@ -102,7 +102,7 @@ export class Replica implements Core<Event, Effect> {
     return this.#outbox.effects;
   }
 
-  #take(event: Event): void {
+  #take(event: ReplicaEvent): void {
     const consensus = this.#consensus;
     switch (event.type) {
       case 'start':
@@ -166,7 +166,7 @@ export class Replica implements Core<Event, Effect> {
   }
 
   #start(condition: DiskCondition): void {
-    this.#recovery = new Recovery(this.state, condition, this.#options.recallPatienceMs);
+    this.#recovery = new ReplicaRecovery(this.state, condition, this.#options.recallPatienceMs);
     this.#recovery.start(this.#outbox.nowMs);
     if (condition === 'doubted') this.#outbox.report({ type: 'doubt', why: 'damaged' });
     this.#recover();
@@ -242,7 +242,7 @@ export class Replica implements Core<Event, Effect> {
     this.#outbox.send(to, { kind: 'recalled', term, last, isBlank, mark, seats: membership.seats });
   }
 
-  #install({ from, received }: Extract<Event, { type: 'snapshot-received' }>): void {
+  #install({ from, received }: Extract<ReplicaEvent, { type: 'snapshot-received' }>): void {
     if (this.#recovery?.isInProgress !== false) return;
     this.#consensus.install({ id: received.head.id, address: from }, received);
   }

@@ -2,24 +2,24 @@ import { describe, expect, it } from 'vitest';
 import { forSeeds, randomText } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
 import { chunksOf } from '../testing/core-disk.ts';
-import { Requests } from './requests.ts';
+import { DeduplicationTable } from './requests.ts';
 
 const bytes = (text: string): Uint8Array => Buffer.from(text);
 
-function textOf(requests: Requests, request: string): string | undefined {
+function textOf(requests: DeduplicationTable, request: string): string | undefined {
   const answered = requests.resultOf(request);
   return answered && `${answered.index} ${Buffer.from(answered.result)}`;
 }
 
 describe('the request deduplication table', () => {
   it('evicts the oldest request at its entry limit', () => {
-    const requests = new Requests(2);
+    const requests = new DeduplicationTable(2);
     for (const [at, name] of ['a', 'b', 'c'].entries()) requests.keep(name, at, bytes(name));
     expect(['a', 'b', 'c'].map((name) => textOf(requests, name))).toEqual([undefined, '1 b', '2 c']);
   });
 
   it('evicts the oldest request at its byte limit', () => {
-    const requests = new Requests(limits.requestsMax);
+    const requests = new DeduplicationTable(limits.requestsMax);
     const result = new Uint8Array(limits.resultBytesMax);
     const fit = limits.requestBytesMax / limits.resultBytesMax;
     for (let at = 0; at <= fit; at++) requests.keep(`q${at}`, at, result);
@@ -28,12 +28,12 @@ describe('the request deduplication table', () => {
 
   it('keeps its contents and eviction order across a snapshot', () => {
     forSeeds(50, (prng) => {
-      const requests = new Requests(20);
+      const requests = new DeduplicationTable(20);
       const names = Array.from({ length: 30 }, (_, at) => `${at}${randomText(prng)}`);
       for (const [at, name] of names.entries()) requests.keep(name, at, prng.bytes(prng.below(50)));
       const next = requests.snapshot();
       requests.keep('later', 99, bytes('x'));
-      const again = new Requests(20);
+      const again = new DeduplicationTable(20);
       again.keep('before', 1, bytes('y'));
       again.restore(chunksOf(next));
       again.keep('later', 99, bytes('x'));
@@ -44,7 +44,7 @@ describe('the request deduplication table', () => {
   });
 
   it('splits a large snapshot into bounded chunks', () => {
-    const requests = new Requests(limits.requestsMax);
+    const requests = new DeduplicationTable(limits.requestsMax);
     for (let at = 0; at < 10; at++) requests.keep(`q${at}`, at, new Uint8Array(limits.resultBytesMax));
     const chunks = chunksOf(requests.snapshot());
     expect(chunks.length).toBeGreaterThan(2);

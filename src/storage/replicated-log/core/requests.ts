@@ -11,7 +11,7 @@ export interface AppliedCommand {
  * Results by idempotency key, so that a repeated proposal takes effect once and gets the first result (Raft,
  * 8; thesis, 6.3). It is part of the replicated state, and changed only by the log. The oldest are evicted.
  */
-export class Requests {
+export class DeduplicationTable {
   readonly #requestsMax: number;
   readonly #responded = new Map<string, AppliedCommand>();
   #bytes = 0;

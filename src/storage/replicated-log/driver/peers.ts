@@ -9,17 +9,17 @@ import {
   Links,
   type MessageTraces,
 } from '../../../network/link/index.ts';
-import type { Event } from '../core/events.ts';
+import type { ReplicaEvent } from '../core/events.ts';
 import { limits } from '../limits.ts';
 import { messageKinds, snapshotStream } from '../messages.ts';
 import { SnapshotReader } from '../snapshot.ts';
 
-type WithoutTime<E> = E extends Event ? Omit<E, 'nowMs'> : never;
+type WithoutTime<E> = E extends ReplicaEvent ? Omit<E, 'nowMs'> : never;
 
 /** An event for the core, before the driver adds the time. */
-export type EventWithoutTime = WithoutTime<Event>;
+export type EventWithoutTime = WithoutTime<ReplicaEvent>;
 
-export interface PeersOptions {
+export interface PeerLinksOptions {
   readonly host: Host;
   readonly address: string;
   readonly session: string;
@@ -31,13 +31,13 @@ export interface PeersOptions {
 }
 
 /** The links to the other replicas. */
-export class Peers {
-  readonly #options: PeersOptions;
+export class PeerLinks {
+  readonly #options: PeerLinksOptions;
   readonly #links: Links;
   readonly #dialled = new Map<string, Link>();
   readonly #up = new Map<string, Link>();
 
-  constructor(options: PeersOptions) {
+  constructor(options: PeerLinksOptions) {
     this.#options = options;
     const { host, address, session, clusterKey, observe, dispatch, traces } = options;
     this.#links = new Links({

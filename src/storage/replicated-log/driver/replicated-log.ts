@@ -6,19 +6,19 @@ import type { Member, Seat } from '../core/entry.ts';
 import type {
   Change,
   ChangeResult,
-  Effect,
-  Event,
   ProposalResult,
   ReadResult,
+  ReplicaEffect,
+  ReplicaEvent,
   Report,
 } from '../core/events.ts';
 import type { DiskCondition } from '../core/recovery.ts';
 import type { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import { snapshotOf } from '../snapshot.ts';
-import { type EventWithoutTime, Peers } from './peers.ts';
+import { type EventWithoutTime, PeerLinks } from './peers.ts';
 import type { RecoveryMarker } from './recovery-marker.ts';
-import { Snapshots } from './snapshots.ts';
+import { SnapshotScheduler } from './snapshots.ts';
 
 /** The events that the log reports to its observer. */
 export type LogEvent =
@@ -51,7 +51,7 @@ export interface LogStatus {
 
 export type Proposed = ProposalResult;
 
-export interface LogParts {
+export interface LogDependencies {
   readonly host: Host;
   readonly replica: Replica;
   readonly condition: DiskCondition;
@@ -69,12 +69,12 @@ export interface LogParts {
 
 /** A running replica of the log: its core, journal, links and clock. */
 export class ReplicatedLog {
-  readonly #parts: LogParts;
+  readonly #parts: LogDependencies;
   readonly #replica: Replica;
   readonly #appends: AppendQueue;
-  readonly #peers: Peers;
-  readonly #snapshots: Snapshots | undefined;
-  readonly #step: (event: Event) => void;
+  readonly #peers: PeerLinks;
+  readonly #snapshots: SnapshotScheduler | undefined;
+  readonly #step: (event: ReplicaEvent) => void;
   #timer: Timer | undefined;
   #timerMs = Number.POSITIVE_INFINITY;
   #progressTimer: Timer | undefined;
@@ -82,7 +82,7 @@ export class ReplicatedLog {
   #isFlushDue = false;
   #isClosed = false;
 
-  constructor(parts: LogParts) {
+  constructor(parts: LogDependencies) {
     this.#parts = parts;
     const { host, replica, journal, observe } = parts;
     const dispatch = (event: EventWithoutTime): void => this.#dispatch(event);
@@ -94,8 +94,12 @@ export class ReplicatedLog {
       onDurable: (records) => dispatch({ type: 'durable', records }),
       onRefusing: (refusing) => dispatch({ type: 'disk', refusing }),
     });
-    if (journal !== undefined) this.#snapshots = new Snapshots(parts, journal, dispatch);
-    this.#peers = new Peers({ ...parts, dispatch, observe: (event) => observe({ type: 'link', event }) });
+    if (journal !== undefined) this.#snapshots = new SnapshotScheduler(parts, journal, dispatch);
+    this.#peers = new PeerLinks({
+      ...parts,
+      dispatch,
+      observe: (event) => observe({ type: 'link', event }),
+    });
   }
 
   /** Starts the replica. Call it once, right after construction. */
@@ -179,11 +183,11 @@ export class ReplicatedLog {
 
   #dispatch(event: EventWithoutTime): void {
     if (this.#isClosed) return;
-    this.#step({ ...event, nowMs: this.#parts.host.clock.nowMs() } as Event);
+    this.#step({ ...event, nowMs: this.#parts.host.clock.nowMs() } as ReplicaEvent);
     this.#arm();
   }
 
-  #run(effect: Effect): void {
+  #run(effect: ReplicaEffect): void {
     switch (effect.type) {
       case 'append':
         this.#appends.append(effect.record);

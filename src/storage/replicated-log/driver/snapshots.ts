@@ -2,15 +2,15 @@ import type { Journal } from '../../journal/index.ts';
 import { limits } from '../limits.ts';
 import { snapshotOf } from '../snapshot.ts';
 import type { EventWithoutTime } from './peers.ts';
-import type { LogParts } from './replicated-log.ts';
+import type { LogDependencies } from './replicated-log.ts';
 
 /**
  * Takes snapshots of the local journal: when it has grown, so that a start need not replay the whole history
  * (Raft, 7), and at once when another replica's state has replaced the local one. A failure is retried after
  * a delay.
  */
-export class Snapshots {
-  readonly #parts: LogParts;
+export class SnapshotScheduler {
+  readonly #parts: LogDependencies;
   readonly #journal: Journal;
   readonly #dispatch: (event: EventWithoutTime) => void;
   /** Size of the journal's latest snapshot, or 0 if there is none. */
@@ -19,7 +19,7 @@ export class Snapshots {
   /** Whether the current state exists only in memory. */
   #isUnsaved = false;
 
-  constructor(parts: LogParts, journal: Journal, dispatch: (event: EventWithoutTime) => void) {
+  constructor(parts: LogDependencies, journal: Journal, dispatch: (event: EventWithoutTime) => void) {
     this.#parts = parts;
     this.#journal = journal;
     this.#dispatch = dispatch;

@@ -2,28 +2,28 @@ import { drive, must } from '../../../foundation/std/index.ts';
 import type {
   Change,
   ChangeResult,
-  Effect,
-  Event,
   ProposalResult,
   ReadResult,
-  Received,
+  ReceivedSnapshot,
+  ReplicaEffect,
+  ReplicaEvent,
   Report,
   RequestToken,
 } from '../core/events.ts';
 import { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
-import { decodeMessage, type Message } from '../messages.ts';
+import { decodeMessage, type RaftMessage } from '../messages.ts';
 import { encodeRecord, type LogRecord } from '../records.ts';
 import { SnapshotReader, snapshotOf } from '../snapshot.ts';
 import { CoreDisk, chunksOf } from './core-disk.ts';
 import { ListMachine } from './list-machine.ts';
 
-export type WithoutTime<E> = E extends Event ? Omit<E, 'nowMs'> : never;
+export type WithoutTime<E> = E extends ReplicaEvent ? Omit<E, 'nowMs'> : never;
 
 /** A message in flight between two replicas. */
 export type MessageInFlight = { readonly from: string; readonly to: string } & (
   | { readonly type: 'message'; readonly kind: number; readonly payload: Uint8Array }
-  | { readonly type: 'snapshot'; readonly received: Received }
+  | { readonly type: 'snapshot'; readonly received: ReceivedSnapshot }
 );
 
 export interface CoreNetworkOptions {
@@ -37,7 +37,7 @@ export interface CoreNetworkOptions {
 interface Incarnation {
   readonly replica: Replica;
   readonly list: ListMachine;
-  readonly step: (event: Event) => void;
+  readonly step: (event: ReplicaEvent) => void;
 }
 
 /**
@@ -140,8 +140,8 @@ export class CoreNetwork {
     return this.addresses.indexOf(address) + 1;
   }
 
-  do(address: string, event: WithoutTime<Event>): void {
-    this.#incarnations.get(address)?.step({ ...event, nowMs: this.nowMs } as Event);
+  do(address: string, event: WithoutTime<ReplicaEvent>): void {
+    this.#incarnations.get(address)?.step({ ...event, nowMs: this.nowMs } as ReplicaEvent);
   }
 
   link(one: string, two: string): void {
@@ -188,7 +188,7 @@ export class CoreNetwork {
   }
 
   /** Returns the snapshot that a leader sends to a follower that lacks compacted entries. */
-  snapshotOf(address: string): Received {
+  snapshotOf(address: string): ReceivedSnapshot {
     const reader = new SnapshotReader();
     const replica = this.replica(address);
     for (const chunk of chunksOf(snapshotOf(replica, this.buffers, false))) reader.take(chunk);
@@ -297,7 +297,7 @@ export class CoreNetwork {
     this.do(address, { type: 'flush' });
   }
 
-  #run(at: string, effect: Effect): void {
+  #run(at: string, effect: ReplicaEffect): void {
     switch (effect.type) {
       case 'append':
         this.disk(at).records.push(effect.record);
@@ -341,6 +341,6 @@ function nameOfLink(one: string, two: string): string {
   return [one, two].sort().join(' ');
 }
 
-export function decodeMessageInFlight(parcel: MessageInFlight): Message | undefined {
+export function decodeMessageInFlight(parcel: MessageInFlight): RaftMessage | undefined {
   return parcel.type === 'message' ? decodeMessage(parcel.kind, parcel.payload).message : undefined;
 }

@@ -1,13 +1,13 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { pick, randomNumber } from '../../../foundation/std/testing/index.ts';
-import type { Position } from '../core/entry.ts';
-import { type Message, messageKinds } from '../messages.ts';
-import { randomEntry, randomSeats } from './entries.ts';
+import type { LogPosition } from '../core/entry.ts';
+import { messageKinds, type RaftMessage } from '../messages.ts';
+import { randomEntry, randomMembership } from './entries.ts';
 
-const kinds = Object.keys(messageKinds) as Message['kind'][];
+const kinds = Object.keys(messageKinds) as RaftMessage['kind'][];
 
 /** Returns a random valid message. */
-export function randomMessage(prng: Prng, kind = pick(prng, kinds)): Message {
+export function randomMessage(prng: Prng, kind = pick(prng, kinds)): RaftMessage {
   const term = randomNumber(prng);
   switch (kind) {
     case 'request-vote': {
@@ -35,11 +35,11 @@ export function randomMessage(prng: Prng, kind = pick(prng, kinds)): Message {
     case 'recalled': {
       const last = randomPosition(prng);
       const mark = randomNumber(prng);
-      return { kind, term, last, isBlank: prng.chance(0.5), mark, seats: randomSeats(prng) };
+      return { kind, term, last, isBlank: prng.chance(0.5), mark, seats: randomMembership(prng) };
     }
   }
 }
 
-export function randomPosition(prng: Prng): Position {
+export function randomPosition(prng: Prng): LogPosition {
   return { term: randomNumber(prng), index: randomNumber(prng) };
 }

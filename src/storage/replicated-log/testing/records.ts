@@ -1,8 +1,8 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { pick, randomNumber } from '../../../foundation/std/testing/index.ts';
-import type { Ballot } from '../core/ballot.ts';
+import type { TermAndVote } from '../core/ballot.ts';
 import type { LogRecord, SnapshotChunk } from '../records.ts';
-import { randomEntry, randomSeats } from './entries.ts';
+import { randomEntry, randomMembership } from './entries.ts';
 import { randomPosition } from './messages.ts';
 
 /** Returns a random valid record. */
@@ -40,13 +40,13 @@ export function randomChunk(prng: Prng): SnapshotChunk {
           mark: randomNumber(prng),
           marks: randomMarks(prng),
           base: randomPosition(prng),
-          seats: randomSeats(prng),
+          seats: randomMembership(prng),
         },
       };
   }
 }
 
-function randomBallot(prng: Prng): Ballot {
+function randomBallot(prng: Prng): TermAndVote {
   return { term: randomNumber(prng), vote: pick(prng, [undefined, 'nobody', 1 + prng.below(65_000)]) };
 }
 

@@ -1,17 +1,17 @@
-import { read, retry } from './stories/clients.ts';
-import { tornTails, wipedDisk } from './stories/disks.ts';
-import { handover, learner, preVote } from './stories/leaders.ts';
-import { figure7, figure8 } from './stories/paper.ts';
+import { clientRetryExample, linearizableReadExample } from './stories/clients.ts';
+import { tornWritesExample, wipedDiskExample } from './stories/disks.ts';
+import { leadershipTransferExample, learnerExample, preVoteExample } from './stories/leaders.ts';
+import { raftFigure7Example, raftFigure8Example } from './stories/paper.ts';
 
 /** Annotated example runs for newcomers, generated from the cores' own events. */
-export const stories: Readonly<Record<string, () => string>> = {
-  'figure-7': figure7,
-  'figure-8': figure8,
-  'pre-vote': preVote,
-  handover,
-  learner,
-  read,
-  retry,
-  'wiped-disk': wipedDisk,
-  'torn-tails': tornTails,
+export const annotatedRuns: Readonly<Record<string, () => string>> = {
+  'figure-7': raftFigure7Example,
+  'figure-8': raftFigure8Example,
+  'pre-vote': preVoteExample,
+  handover: leadershipTransferExample,
+  learner: learnerExample,
+  read: linearizableReadExample,
+  retry: clientRetryExample,
+  'wiped-disk': wipedDiskExample,
+  'torn-tails': tornWritesExample,
 };

@@ -1,11 +1,11 @@
 import { must } from '../../../foundation/std/index.ts';
-import type { Entry, Position } from '../core/entry.ts';
-import type { Message } from '../messages.ts';
+import type { LogEntry, LogPosition } from '../core/entry.ts';
+import type { RaftMessage } from '../messages.ts';
 import { type CoreNetwork, decodeMessageInFlight, type MessageInFlight } from './core-network.ts';
 import { formatEntry } from './entries.ts';
 
 /** Records the messages that replicas exchange as readable text. */
-export class Story {
+export class AnnotatedRun {
   readonly network: CoreNetwork;
   readonly #lines: string[];
   /** Number of responses printed so far. */
@@ -18,8 +18,8 @@ export class Story {
   }
 
   /** Continues the story with other replicas. */
-  next(network: CoreNetwork): Story {
-    return new Story(network, '', this.#lines);
+  next(network: CoreNetwork): AnnotatedRun {
+    return new AnnotatedRun(network, '', this.#lines);
   }
 
   get text(): string {
@@ -144,7 +144,7 @@ function shown(parcel: MessageInFlight): string {
   return tellers(must(decodeMessageInFlight(parcel), 'a message'));
 }
 
-function tellers(message: Message): string {
+function tellers(message: RaftMessage): string {
   switch (message.kind) {
     case 'request-vote': {
       const asks = message.isPreVote ? 'would you vote for me' : 'vote for me';
@@ -177,11 +177,11 @@ function tellers(message: Message): string {
   }
 }
 
-function shownEntries(entries: readonly Entry[]): string {
+function shownEntries(entries: readonly LogEntry[]): string {
   return entries.length === 0 ? 'nothing' : entries.map(formatEntry).join(' ');
 }
 
 /** Formats a position as its term and index. */
-function place({ term, index }: Position): string {
+function place({ term, index }: LogPosition): string {
   return `${term}/${index}`;
 }

@@ -4,21 +4,21 @@ import { DuckDBInstance } from '@duckdb/node-api';
 import { must, Prng } from 'holdfast/std';
 import { expect } from 'vitest';
 import type { BarbersReport } from '../../contracts/analytics.ts';
-import { Guest, type Person } from '../../demo/guest.ts';
+import { DemoClient, type DemoUser } from '../../demo/guest.ts';
 import type { Barbershop } from '../../testing/barbershop.ts';
-import { secrets, type Workload } from './workload.ts';
+import { confidentialStrings, type Workload } from './workload.ts';
 
-export async function newAdmin(shop: Barbershop, username: string): Promise<Guest> {
-  const person: Person = {
+export async function newAdmin(shop: Barbershop, username: string): Promise<DemoClient> {
+  const person: DemoUser = {
     username,
     password: 'secret',
     first_name: 'A',
     last_name: 'D',
     user_type: 'customer',
   };
-  await Guest.signUp(`http://${shop.gateway}`, person);
+  await DemoClient.signUp(`http://${shop.gateway}`, person);
   expect(await shop.run('admin', username)).toMatchObject({ code: 0 });
-  return must(await Guest.signIn(`http://${shop.gateway}`, person), 'an admin');
+  return must(await DemoClient.signIn(`http://${shop.gateway}`, person), 'an admin');
 }
 
 /** Runs the workload, and kills analytics and its sources with -9 meanwhile. Returns the kills. */
@@ -48,7 +48,7 @@ export async function runWithKills(
 /** Checks the report against the record, before and after a rebuild, and the warehouse for secrets. */
 export async function expectExactFigures(
   shop: Barbershop,
-  admin: Guest,
+  admin: DemoClient,
   workload: Workload,
 ): Promise<void> {
   const rows = async () => {
@@ -79,7 +79,7 @@ export async function expectExactFigures(
   }
   connection.closeSync();
   instance.closeSync();
-  const found = ['Ber', ...Object.values(secrets)].filter((word) =>
+  const found = ['Ber', ...Object.values(confidentialStrings)].filter((word) =>
     contents.some((text) => text.includes(word)),
   );
   expect(found).toEqual(['Ber']);

@@ -1,5 +1,5 @@
-import type { Figures } from '../../contracts/analytics.ts';
-import type { Batch } from '../wire.ts';
+import type { BarberMetrics } from '../../contracts/analytics.ts';
+import type { RowBatch } from '../wire.ts';
 
 type Range = { readonly from?: string; readonly to?: string };
 
@@ -7,10 +7,10 @@ const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10
 
 /** Computes a barber's statistics from a test's own record of facts, without SQL. Rows must be unique. */
 export function expectedFigures(
-  facts: Omit<Batch, 'barbers'>,
+  facts: Omit<RowBatch, 'barbers'>,
   barberId: number,
   range: Range = {},
-): Figures {
+): BarberMetrics {
   const { from = '', to = '9999' } = range;
   const counts = (atMs: number): boolean => dayOf(atMs) >= from && dayOf(atMs) <= to;
   const messagesByChat = Map.groupBy(facts.messages, ([chatId]) => chatId);

@@ -1,13 +1,13 @@
 import { DatabaseSync } from 'node:sqlite';
 import { Prng } from 'holdfast/std';
-import type { Rows } from '../wire.ts';
+import type { ExportedRows } from '../wire.ts';
 
 export const messagesPerChat = 40;
 const dayMs = 86_400_000;
 
 export interface SeededChat {
-  readonly chat: Rows['chats'];
-  readonly messages: readonly Rows['messages'][];
+  readonly chat: ExportedRows['chats'];
+  readonly messages: readonly ExportedRows['messages'][];
 }
 
 /** Invents chats within 2025, each the same for the same id. Either side writes with equal probability. */
@@ -22,7 +22,7 @@ export function* inventChats(
     const barberId = barberIds[id % barberIds.length] ?? 0;
     const startMs = Date.parse('2025-01-01') + prng.below(360) * dayMs + prng.below(dayMs);
     let atMs = startMs;
-    const messages = Array.from({ length: messagesPerChat }, (_, index): Rows['messages'] => {
+    const messages = Array.from({ length: messagesPerChat }, (_, index): ExportedRows['messages'] => {
       if (index > 0) atMs += prng.chance(0.03) ? prng.below(dayMs) : prng.below(120_000);
       return [id, index + 1, prng.chance(0.5) ? customerId : barberId, atMs];
     });

@@ -1,22 +1,28 @@
 import { HoldfastError, must, Prng } from 'holdfast/std';
-import type { State } from '../../booking/states.ts';
-import { Guest } from '../../demo/guest.ts';
+import type { AppointmentState } from '../../booking/states.ts';
+import { DemoClient } from '../../demo/guest.ts';
 import { retryTransient } from '../../demo/persist.ts';
-import { allDayHours, date } from '../../testing/booking.ts';
-import { emptyBatch, type Rows } from '../wire.ts';
+import { allDayHours, bookingDate } from '../../testing/booking.ts';
+import { type ExportedRows, emptyBatch } from '../wire.ts';
 import { expectedFigures } from './ledger.ts';
 
 /** Neither string may appear in the warehouse. */
-export const secrets = { text: 'ConfidentialWords', customerName: 'Zebulon' };
+export const confidentialStrings = { text: 'ConfidentialWords', customerName: 'Zebulon' };
 
-type Listed = { id: number; customer_id: number; employee_id: number; starts_at: string; state: State };
+type Listed = {
+  id: number;
+  customer_id: number;
+  employee_id: number;
+  starts_at: string;
+  state: AppointmentState;
+};
 type Stored = { seq: number; user_id: number; at: string; text: string };
 
 /** Random use of the barbershop, with a record of it. Each step survives lost responses. */
 export class Workload {
   readonly facts = emptyBatch();
-  readonly barbers: Guest[] = [];
-  readonly #customers: Guest[] = [];
+  readonly barbers: DemoClient[] = [];
+  readonly #customers: DemoClient[] = [];
   readonly #ratings = new Map<number, string>();
   readonly #gateway: string;
   readonly #prng: Prng;
@@ -47,7 +53,7 @@ export class Workload {
 
   async step(): Promise<void> {
     while (this.#customers.length < 4)
-      this.#customers.push(await this.#signUp('customer', secrets.customerName));
+      this.#customers.push(await this.#signUp('customer', confidentialStrings.customerName));
     const customer = this.#pick(this.#customers);
     const barber = this.#pick(this.barbers);
     const roll = this.#prng.below(100);
@@ -64,7 +70,7 @@ export class Workload {
     if (roll < 50 && books) return this.#book(customer, barber);
     for (let count = 1 + this.#prng.below(4); count > 0; count--) {
       const author = this.#pick([customer, barber]);
-      const text = `${secrets.text} ${++this.#count}`;
+      const text = `${confidentialStrings.text} ${++this.#count}`;
       await author.say(url, text);
       const stored = (await author.send('GET', `/chat/chats/messages?id=${chatId}`)) as Stored[];
       const { seq, at } = must(
@@ -80,7 +86,7 @@ export class Workload {
     return this.#remove(this.barbers, this.#pick(this.barbers));
   }
 
-  async #chatOf(customer: Guest, barber: Guest): Promise<{ url: string; chatId: number }> {
+  async #chatOf(customer: DemoClient, barber: DemoClient): Promise<{ url: string; chatId: number }> {
     const url = await customer.talkTo(barber);
     const chats = (await customer.send('GET', '/chat/chats/list/my')) as Listed[];
     const chatId = must(
@@ -92,8 +98,8 @@ export class Workload {
     return { url, chatId };
   }
 
-  async #book(customer: Guest, barber: Guest): Promise<void> {
-    const startsAtMs = Date.parse(date) + this.facts.appointments.length * 60_000;
+  async #book(customer: DemoClient, barber: DemoClient): Promise<void> {
+    const startsAtMs = Date.parse(bookingDate) + this.facts.appointments.length * 60_000;
     const starts_at = new Date(startsAtMs).toISOString();
     const find = async () =>
       ((await customer.send('GET', '/booking/appointments')) as Listed[]).find(
@@ -101,7 +107,7 @@ export class Workload {
       );
     await unlessGone(customer.send('POST', '/booking/appointments', { employee_id: barber.id, starts_at }));
     const { id, price } = must(await find(), 'a booked appointment') as Listed & { price: number };
-    const [state, ...actions] = this.#pick<[State, ...string[]]>([
+    const [state, ...actions] = this.#pick<[AppointmentState, ...string[]]>([
       ['requested'],
       ['confirmed', 'confirm'],
       ['declined', 'decline'],
@@ -116,9 +122,9 @@ export class Workload {
   }
 
   /** Deletes a user in one of the three ways, and waits until booking has erased the appointments. */
-  async #remove(group: Guest[], user: Guest): Promise<void> {
+  async #remove(group: DemoClient[], user: DemoClient): Promise<void> {
     group.splice(group.indexOf(user), 1);
-    const isOpen = (row: Rows['appointments']) => ['requested', 'confirmed'].includes(row[5]);
+    const isOpen = (row: ExportedRows['appointments']) => ['requested', 'confirmed'].includes(row[5]);
     const open = this.facts.appointments.filter(
       (row) => (row[1] === user.id || row[2] === user.id) && isOpen(row),
     );
@@ -139,9 +145,9 @@ export class Workload {
     });
   }
 
-  #signUp(user_type: 'customer' | 'employee', first_name: string): Promise<Guest> {
+  #signUp(user_type: 'customer' | 'employee', first_name: string): Promise<DemoClient> {
     const username = `user-${++this.#count}`;
-    return Guest.signUp(this.#gateway, {
+    return DemoClient.signUp(this.#gateway, {
       username,
       password: 'secret',
       first_name,

@@ -9,7 +9,7 @@ export interface Registration {
 }
 
 /** Normalizes Unicode, because keyboards produce `é` as either one code point or two. */
-export function normalized(text: string): string {
+export function normalizeUnicode(text: string): string {
   return text.normalize('NFC');
 }
 

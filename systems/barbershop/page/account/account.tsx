@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { Field, Form, Submit } from '../form.tsx';
+import { Field, Form, SubmitButton } from '../form.tsx';
 import { changePassword, signOut } from '../session/account.ts';
 import type { Session } from '../session/session.ts';
 import { Title } from '../title.tsx';
@@ -41,7 +41,7 @@ function Password() {
       <Form send={change}>
         <Field label="Current password" name="password" type="password" autoComplete="current-password" />
         <Field label="New password" name="new_password" type="password" autoComplete="new-password" />
-        <Submit>Change password</Submit>
+        <SubmitButton>Change password</SubmitButton>
         <p role="status">{isChanged && 'Changed. Other devices have to sign in again.'}</p>
       </Form>
     </section>

@@ -1,10 +1,10 @@
 import { useEffect, useRef, useState } from 'react';
-import { Problem } from '../form.tsx';
+import { ErrorMessage } from '../form.tsx';
 import { limits } from '../limits.ts';
 import { deleteAccount } from '../session/account.ts';
-import { authen, gateway } from '../session/clients.ts';
+import { authenApi, gatewayApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
-import { dayOf, timeOf } from '../times.ts';
+import { formatDay, formatTime } from '../times.ts';
 import { useAttempt } from '../use-attempt.ts';
 import { useLoaded } from '../use-loaded.ts';
 
@@ -13,22 +13,26 @@ export function Deletion({ session }: { readonly session: Session }) {
   const [isAccepted, setAccepted] = useState(false);
   // A saga takes effect shortly after its request is accepted.
   const refreshMs = isAccepted ? limits.deletionPollMs : limits.appointmentsRefreshMs;
-  const deletions = useLoaded(authen.deletions, refreshMs).value ?? [];
+  const deletions = useLoaded(authenApi.deletions, refreshMs).value ?? [];
   const [first] = deletions;
   const [problem, attempt] = useAttempt();
   const isPending = first !== undefined;
   // biome-ignore lint/correctness/useExhaustiveDependencies: a change shows that the request took effect.
   useEffect(() => setAccepted(false), [isPending]);
   const keep = async (): Promise<void> => {
-    for (const each of deletions) await gateway.cancel({ id: each.transaction_id });
+    for (const each of deletions) await gatewayApi.cancel({ id: each.transaction_id });
     setAccepted(true);
   };
   const schedule = async (): Promise<void> => {
-    await gateway.deleteAccount({ id: session.userId, mode: 'saga', grace_s: limits.graceDays * 86_400 });
+    await gatewayApi.deleteAccount({
+      id: session.userId,
+      mode: 'saga',
+      grace_s: limits.graceDays * 86_400,
+    });
     setAccepted(true);
   };
   const at = new Date(first?.erases_at ?? 0);
-  const when = `${dayOf(at)} at ${timeOf(at)}`;
+  const when = `${formatDay(at)} at ${formatTime(at)}`;
   return (
     <section>
       <h2>Delete account</h2>
@@ -43,7 +47,7 @@ export function Deletion({ session }: { readonly session: Session }) {
           Keep my account
         </button>
       )}
-      {problem !== '' && <Problem>{problem}</Problem>}
+      {problem !== '' && <ErrorMessage>{problem}</ErrorMessage>}
       <Confirmation schedule={isPending || isAccepted ? undefined : schedule} />
     </section>
   );
@@ -64,7 +68,7 @@ function Confirmation({ schedule }: { readonly schedule: (() => Promise<void>) |
         {schedule && (
           <p>If you delete it in {limits.graceDays} days, you can change your mind until then.</p>
         )}
-        <Problem>{problem}</Problem>
+        <ErrorMessage>{problem}</ErrorMessage>
         <div className="choices">
           <button type="button" onClick={close}>
             Keep it

@@ -1,16 +1,16 @@
 import { useCallback } from 'react';
 import type { Appointment } from '../../contracts/booking.ts';
-import { Problem } from '../form.tsx';
+import { ErrorMessage } from '../form.tsx';
 import { limits } from '../limits.ts';
 import { Link } from '../link.tsx';
-import { Notice, Pending } from '../notice.tsx';
-import { booking } from '../session/clients.ts';
+import { LoadingPlaceholder, Notice } from '../notice.tsx';
+import { bookingApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
-import { dayOf, timeOf } from '../times.ts';
+import { formatDay, formatTime } from '../times.ts';
 import { Title } from '../title.tsx';
 import { useAttempt } from '../use-attempt.ts';
 import { useLoaded } from '../use-loaded.ts';
-import { nameOf } from './names.ts';
+import { fetchUserName } from './names.ts';
 
 const labels: Readonly<Record<Appointment['state'], string>> = {
   requested: 'Not confirmed yet',
@@ -31,7 +31,7 @@ const barberActions: Actions = {
 };
 
 export function Appointments({ session }: { readonly session: Session }) {
-  const loaded = useLoaded(booking.appointments, limits.appointmentsRefreshMs);
+  const loaded = useLoaded(bookingApi.appointments, limits.appointmentsRefreshMs);
   const { value, reload } = loaded;
   const isBarber = session.userType === 'employee';
   return (
@@ -44,7 +44,7 @@ export function Appointments({ session }: { readonly session: Session }) {
           <Link to="/barbers">Choose a barber to book one</Link>
         )}
       </p>
-      {value === undefined && <Pending what="your appointments" loaded={loaded} />}
+      {value === undefined && <LoadingPlaceholder what="your appointments" loaded={loaded} />}
       {value?.length === 0 && <Notice>You have no appointments.</Notice>}
       <ul className="appointments">
         {value?.map((each) => (
@@ -68,18 +68,18 @@ function Row({ appointment, isBarber, changed }: RowProps) {
   const [problem, attempt] = useAttempt();
   const from = new Date(appointment.starts_at);
   const to = new Date(appointment.ends_at);
-  const act = (action: Action) => attempt(() => booking[action]({ id: `${id}` }).finally(changed));
+  const act = (action: Action) => attempt(() => bookingApi[action]({ id: `${id}` }).finally(changed));
   return (
     <li data-state={state}>
       <div>
         <p className="name">
-          {dayOf(from)}, {timeOf(from)}–{timeOf(to)}
+          {formatDay(from)}, {formatTime(from)}–{formatTime(to)}
         </p>
         <p>
           {name ?? (isBarber ? 'A customer' : 'A barber')} · Price {price} ·{' '}
           <strong role="status">{labels[state]}</strong>
         </p>
-        <Problem>{problem}</Problem>
+        <ErrorMessage>{problem}</ErrorMessage>
       </div>
       <div className="buttons">
         {Object.entries((isBarber ? barberActions : customerActions)[state] ?? {}).map(
@@ -105,7 +105,7 @@ let last: Promise<unknown> = Promise.resolve();
 
 /** Fetches one name at a time: a long list would exceed the gateway's limit on concurrent requests. */
 function cachedNameOf(userId: number): Promise<string> {
-  const name = names.get(userId) ?? last.then(() => nameOf(userId));
+  const name = names.get(userId) ?? last.then(() => fetchUserName(userId));
   if (!names.has(userId)) last = name.catch(() => names.delete(userId));
   names.set(userId, name);
   return name;

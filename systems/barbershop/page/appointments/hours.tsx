@@ -1,9 +1,9 @@
 import { InvalidInput } from 'holdfast/client';
 import { useCallback } from 'react';
 import { navigate } from '../address.ts';
-import { Field, Form, Submit } from '../form.tsx';
-import { Pending } from '../notice.tsx';
-import { booking } from '../session/clients.ts';
+import { Field, Form, SubmitButton } from '../form.tsx';
+import { LoadingPlaceholder } from '../notice.tsx';
+import { bookingApi } from '../session/clients.ts';
 import { Title } from '../title.tsx';
 import { useLoaded } from '../use-loaded.ts';
 
@@ -18,14 +18,14 @@ const days = {
 };
 
 export function WorkingHours({ barberId }: { readonly barberId: number }) {
-  const loaded = useLoaded(useCallback(() => booking.hours({ employee_id: `${barberId}` }), [barberId]));
+  const loaded = useLoaded(useCallback(() => bookingApi.hours({ employee_id: `${barberId}` }), [barberId]));
   const hours = loaded.value;
   return (
     <div className="sheet hours">
       <Title>Working hours</Title>
       <p className="lead">For example 9:00-12:00, 13:00-17:00. Leave a day off empty.</p>
       {hours === undefined ? (
-        <Pending what="your working hours" loaded={loaded} />
+        <LoadingPlaceholder what="your working hours" loaded={loaded} />
       ) : (
         <Form send={save}>
           {Object.entries(days).map(([day, label]) => (
@@ -59,7 +59,7 @@ export function WorkingHours({ barberId }: { readonly barberId: number }) {
             defaultValue={hours.slot_minutes ?? 30}
           />
           <Field label="Price" name="price" type="number" min={0} step="any" defaultValue={hours.price} />
-          <Submit>Save working hours</Submit>
+          <SubmitButton>Save working hours</SubmitButton>
         </Form>
       )}
     </div>
@@ -68,7 +68,7 @@ export function WorkingHours({ barberId }: { readonly barberId: number }) {
 
 async function save(fields: Readonly<Record<string, string>>): Promise<void> {
   const week = Object.fromEntries(Object.keys(days).map((day) => [day, rangesIn(day, fields[day] ?? '')]));
-  await booking.setHours({
+  await bookingApi.setHours({
     time_zone: fields.time_zone ?? '',
     slot_minutes: Number(fields.slot_minutes),
     price: Number(fields.price),

@@ -1,6 +1,6 @@
-import { authen } from '../session/clients.ts';
+import { authenApi } from '../session/clients.ts';
 
-export async function nameOf(userId: number): Promise<string> {
-  const user = await authen.check({ user_id: `${userId}` });
+export async function fetchUserName(userId: number): Promise<string> {
+  const user = await authenApi.check({ user_id: `${userId}` });
   return `${user.first_name} ${user.last_name}`;
 }

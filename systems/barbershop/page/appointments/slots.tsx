@@ -1,19 +1,19 @@
 import { useCallback, useState } from 'react';
 import { navigate } from '../address.ts';
-import { Field, Problem } from '../form.tsx';
-import { Notice, Pending } from '../notice.tsx';
-import { booking } from '../session/clients.ts';
-import { dayOf, timeOf } from '../times.ts';
+import { ErrorMessage, Field } from '../form.tsx';
+import { LoadingPlaceholder, Notice } from '../notice.tsx';
+import { bookingApi } from '../session/clients.ts';
+import { formatDay, formatTime } from '../times.ts';
 import { Title } from '../title.tsx';
 import { useAttempt } from '../use-attempt.ts';
 import { useLoaded } from '../use-loaded.ts';
-import { nameOf } from './names.ts';
+import { fetchUserName } from './names.ts';
 
 /** A customer picks a day, and one of the barber's free slots on it. */
 export function Booking({ barberId }: { readonly barberId: number }) {
   const loaded = useLoaded(
     useCallback(
-      () => Promise.all([nameOf(barberId), booking.hours({ employee_id: `${barberId}` })]),
+      () => Promise.all([fetchUserName(barberId), bookingApi.hours({ employee_id: `${barberId}` })]),
       [barberId],
     ),
   );
@@ -25,7 +25,7 @@ export function Booking({ barberId }: { readonly barberId: number }) {
   return (
     <div className="sheet booking">
       <Title>Book an appointment</Title>
-      {hours === undefined && <Pending what="this barber" loaded={loaded} />}
+      {hours === undefined && <LoadingPlaceholder what="this barber" loaded={loaded} />}
       {hours !== undefined && hours.week === undefined && (
         <Notice>{name} has not set working hours yet.</Notice>
       )}
@@ -52,13 +52,13 @@ export function Booking({ barberId }: { readonly barberId: number }) {
 
 function Slots({ barberId, date }: { readonly barberId: number; readonly date: string }) {
   const loaded = useLoaded(
-    useCallback(() => booking.slots({ employee_id: `${barberId}`, date }), [barberId, date]),
+    useCallback(() => bookingApi.slots({ employee_id: `${barberId}`, date }), [barberId, date]),
   );
   const [picked, setPicked] = useState('');
   const [problem, attempt] = useAttempt();
-  if (loaded.value === undefined) return <Pending what="the free times" loaded={loaded} />;
+  if (loaded.value === undefined) return <LoadingPlaceholder what="the free times" loaded={loaded} />;
   const book = async (): Promise<void> => {
-    await booking.book({ employee_id: barberId, starts_at: picked }).finally(loaded.reload);
+    await bookingApi.book({ employee_id: barberId, starts_at: picked }).finally(loaded.reload);
     navigate('/appointments');
   };
   const at = loaded.value.some((slot) => slot.starts_at === picked) ? new Date(picked) : undefined;
@@ -73,14 +73,14 @@ function Slots({ barberId, date }: { readonly barberId: number; readonly date: s
             aria-pressed={startsAt === picked}
             onClick={() => setPicked(startsAt)}
           >
-            {timeOf(new Date(startsAt))}
+            {formatTime(new Date(startsAt))}
           </button>
         ))}
       </fieldset>
-      <Problem>{problem}</Problem>
+      <ErrorMessage>{problem}</ErrorMessage>
       {at !== undefined && (
         <button type="button" className="main" onClick={() => attempt(book)}>
-          Book {dayOf(at)}, {timeOf(at)}
+          Book {formatDay(at)}, {formatTime(at)}
         </button>
       )}
     </>

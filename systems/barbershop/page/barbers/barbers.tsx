@@ -2,7 +2,7 @@ import { useState } from 'react';
 import type { Barber } from '../../contracts/authen.ts';
 import { navigate } from '../address.ts';
 import { findOrStartChat } from '../chats/chats.ts';
-import { authen } from '../session/clients.ts';
+import { authenApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { Title } from '../title.tsx';
 import { useAttempt } from '../use-attempt.ts';
@@ -44,7 +44,7 @@ function BarberActions({ barber, canChat, rated }: BarberActionsProps) {
   const rate = (stars: number): Promise<void> =>
     attempt(async () => {
       setThanks('');
-      await authen.rate({ user_id: `${barber.id}`, new_rating: `${stars}` });
+      await authenApi.rate({ user_id: `${barber.id}`, new_rating: `${stars}` });
       setRating(false);
       setThanks(`Thank you. You gave ${barber.first_name} ${stars} of 5 stars.`);
       rated();

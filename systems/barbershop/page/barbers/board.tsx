@@ -1,18 +1,18 @@
 import type { ReactNode } from 'react';
 import type { Barber } from '../../contracts/authen.ts';
-import { Failure, Notice } from '../notice.tsx';
-import { guest } from '../session/clients.ts';
-import { type Loaded, useLoaded } from '../use-loaded.ts';
+import { LoadFailure, Notice } from '../notice.tsx';
+import { anonymousAuthenApi } from '../session/clients.ts';
+import { type LoadState, useLoaded } from '../use-loaded.ts';
 import { Stars } from './stars.tsx';
 
 /** Lists the barbers, best rated first. It needs no sign-in. */
 export async function listBarbers(): Promise<readonly Barber[]> {
-  const barbers = await guest.barbers({});
+  const barbers = await anonymousAuthenApi.barbers({});
   return barbers.toSorted((one, other) => Number(other.rating) - Number(one.rating));
 }
 
 /** Lists the barbers with their ratings. */
-export function Board() {
+export function BarberRatings() {
   return (
     <section className="board">
       <h2>Our barbers</h2>
@@ -22,7 +22,7 @@ export function Board() {
 }
 
 interface BarberListProps {
-  readonly barbers: Loaded<readonly Barber[]>;
+  readonly barbers: LoadState<readonly Barber[]>;
   /** Renders the actions for a barber. */
   readonly actions?: (barber: Barber) => ReactNode;
 }
@@ -30,7 +30,7 @@ interface BarberListProps {
 export function BarberList({ barbers: { value, hasFailed, reload }, actions }: BarberListProps) {
   if (value === undefined) {
     if (!hasFailed) return <Notice waits>Looking who is in …</Notice>;
-    return <Failure retry={reload}>The list of barbers cannot be loaded right now.</Failure>;
+    return <LoadFailure retry={reload}>The list of barbers cannot be loaded right now.</LoadFailure>;
   }
   if (value.length === 0) return <Notice>No barber has signed up yet.</Notice>;
   return (

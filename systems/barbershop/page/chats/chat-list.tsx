@@ -28,10 +28,10 @@ export function ChatList({ chats, open, session }: ChatListProps) {
       {chats.map((chat) => (
         <li key={chat.id}>
           <Link to={`/chats/${chat.identifier}`} aria-current={chat === open || undefined}>
-            <span className="name">{nameOf(chat)}</span>
+            <span className="name">{chatPartnerNameOf(chat)}</span>
             {chat.last && <time dateTime={chat.last.at}>{formatTimeOrDay(new Date(chat.last.at))}</time>}
             <span className="last">{previewOf(chat, session)}</span>
-            {chat !== open && <Unread count={chat.unread} />}
+            {chat !== open && <UnreadBadge count={chat.unread} />}
           </Link>
         </li>
       ))}
@@ -40,7 +40,7 @@ export function ChatList({ chats, open, session }: ChatListProps) {
 }
 
 /** A badge with the number of unread messages. A count above `max` is shown as, for example, `99+`. */
-export function Unread({ count, max = count }: { readonly count: number; readonly max?: number }) {
+export function UnreadBadge({ count, max = count }: { readonly count: number; readonly max?: number }) {
   if (count === 0) return null;
   return (
     <span className="count">
@@ -50,7 +50,7 @@ export function Unread({ count, max = count }: { readonly count: number; readonl
   );
 }
 
-export function nameOf({ with: other }: Chat): string {
+export function chatPartnerNameOf({ with: other }: Chat): string {
   return other === null ? 'Somebody' : `${other.first_name} ${other.last_name}`;
 }
 

@@ -1,5 +1,5 @@
 import { Link } from '../link.tsx';
-import { Failure, Notice } from '../notice.tsx';
+import { LoadFailure, Notice } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
 import { useStore } from '../store.ts';
 import { Title } from '../title.tsx';
@@ -25,11 +25,11 @@ export function ChatsView({ session, identifier }: ChatsViewProps) {
         {known !== undefined && <ChatList {...{ chats: known, open, session }} />}
         {known === undefined && !hasFailed && <Notice waits>Looking for your chats …</Notice>}
         {hasFailed && (
-          <Failure retry={refreshChats}>
+          <LoadFailure retry={refreshChats}>
             {known === undefined
               ? 'Your chats cannot be loaded right now.'
               : 'This list may be out of date: the barbershop does not respond.'}
-          </Failure>
+          </LoadFailure>
         )}
       </section>
       {open !== undefined && <ConversationView key={open.id} chat={open} session={session} />}

@@ -19,7 +19,8 @@ export async function refreshChats(): Promise<void> {
     chats.set(found);
     hasRefreshFailed.set(false);
     for (const { id, last } of found) entered.get(id)?.conversation.expects(last?.seq ?? 0);
-    for (const chat of found) if (unsentMessagesOf(chat.id).length > 0) leave(openConversation(chat));
+    for (const chat of found)
+      if (unsentMessagesOf(chat.id).length > 0) leaveConversation(openConversation(chat));
   } catch {
     hasRefreshFailed.set(true);
   }
@@ -52,7 +53,7 @@ export function openConversation(chat: Chat): Conversation {
   return known.conversation;
 }
 
-export function leave(conversation: Conversation): void {
+export function leaveConversation(conversation: Conversation): void {
   for (const known of entered.values()) if (known.conversation === conversation) known.viewers -= 1;
   closeLeft();
 }

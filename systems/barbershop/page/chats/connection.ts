@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 import { chatApi } from '../session/clients.ts';
-import { codeOf } from '../session/problems.ts';
+import { errorCodeOf } from '../session/problems.ts';
 import { closeCodes, type Frame } from './wire.ts';
 
 export interface ConnectionOptions {
@@ -72,7 +72,7 @@ export class Connection {
       ({ ticket } = await chatApi.ticket({ id: `${chatId}` }));
     } catch (error) {
       if (this.#isClosed) return;
-      const code = codeOf(error);
+      const code = errorCodeOf(error);
       if (code === 'not_found' || code === 'permission_denied') this.#options.ended();
       // Reconnects even if the token was replaced meanwhile. The connection is closed for good only when
       // there is no token.

@@ -3,8 +3,8 @@ import { Link } from '../link.tsx';
 import { BarberPole } from '../pole.tsx';
 import { useStore } from '../store.ts';
 import { Title } from '../title.tsx';
-import { nameOf } from './chat-list.tsx';
-import { leave, openConversation } from './chats.ts';
+import { chatPartnerNameOf } from './chat-list.tsx';
+import { leaveConversation, openConversation } from './chats.ts';
 import { Composer } from './composer.tsx';
 import type { Conversation, ConversationState } from './conversation.ts';
 import { Messages, type MessagesProps } from './messages.tsx';
@@ -15,7 +15,7 @@ export function ConversationView({ chat, session }: Omit<MessagesProps, 'convers
   useEffect(() => {
     const entered = openConversation(chat);
     setConversation(entered);
-    return () => leave(entered);
+    return () => leaveConversation(entered);
   }, [chat.id]);
   return (
     <section className="talk" aria-label="Conversation">
@@ -26,7 +26,7 @@ export function ConversationView({ chat, session }: Omit<MessagesProps, 'convers
 
 function Open({ chat, session, conversation }: MessagesProps) {
   const talk = useStore(conversation.talk);
-  const name = nameOf(chat);
+  const name = chatPartnerNameOf(chat);
   return (
     <>
       <header>

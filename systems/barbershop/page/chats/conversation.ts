@@ -3,7 +3,13 @@ import { chatApi } from '../session/clients.ts';
 import { session } from '../session/session.ts';
 import { Store } from '../store.ts';
 import { Connection } from './connection.ts';
-import { addWaiting, markRefused, removeWaiting, type UnsentMessage, unsentMessagesOf } from './outbox.ts';
+import {
+  addUnsentMessage,
+  markRefused,
+  removeUnsentMessage,
+  type UnsentMessage,
+  unsentMessagesOf,
+} from './outbox.ts';
 import { type Chat, type Frame, type Message, parseMessageFrame, shortName } from './wire.ts';
 
 export interface ConversationState {
@@ -93,7 +99,7 @@ export class Conversation {
   }
 
   say(text: string): void {
-    this.#send(addWaiting(this.#chat.id, text));
+    this.#send(addUnsentMessage(this.#chat.id, text));
   }
 
   sayAgain({ id }: UnsentMessage): void {
@@ -196,6 +202,6 @@ export class Conversation {
       // A reply implies that the earlier messages were read.
       ...(isOther ? { isTyping: false, readSeq: message.seq } : {}),
     });
-    if (!isOther) removeWaiting(message.id);
+    if (!isOther) removeUnsentMessage(message.id);
   }
 }

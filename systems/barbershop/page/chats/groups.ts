@@ -2,7 +2,7 @@ import { isSameDay } from '../times.ts';
 import type { Message } from './wire.ts';
 
 /** Messages that one member has written in a row: shown together, with one time. */
-export interface Group {
+export interface MessageGroup {
   readonly userId: number;
   readonly author: string;
   readonly at: Date;
@@ -13,8 +13,8 @@ export interface Group {
 
 const pauseMsMax = 5 * 60_000;
 
-export function groupsOf(messages: readonly Message[]): readonly Group[] {
-  const groups: (Group & { messages: Message[] })[] = [];
+export function groupMessages(messages: readonly Message[]): readonly MessageGroup[] {
+  const groups: (MessageGroup & { messages: Message[] })[] = [];
   let lastMs = 0;
   for (const message of messages) {
     const at = new Date(message.at);

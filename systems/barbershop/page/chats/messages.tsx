@@ -1,13 +1,13 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'react';
 import { limits } from '../limits.ts';
-import { Failure, Notice } from '../notice.tsx';
+import { LoadFailure, Notice } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
 import { useStore } from '../store.ts';
-import { dayOf, timeOf } from '../times.ts';
+import { formatDay, formatTime } from '../times.ts';
 import { markChatRead } from './chats.ts';
 import type { Conversation, ConversationState } from './conversation.ts';
-import { type Group, groupsOf } from './groups.ts';
-import { outbox, removeWaiting, type UnsentMessage } from './outbox.ts';
+import { groupMessages, type MessageGroup } from './groups.ts';
+import { outbox, removeUnsentMessage, type UnsentMessage } from './outbox.ts';
 import type { Chat } from './wire.ts';
 
 export interface MessagesProps {
@@ -35,10 +35,12 @@ export function Messages({ chat, session, conversation }: MessagesProps) {
     >
       {talk.state === 'loading' && <Notice waits>Fetching what was said …</Notice>}
       {talk.state === 'failed' && (
-        <Failure retry={() => conversation.load()}>The messages cannot be loaded right now.</Failure>
+        <LoadFailure retry={() => conversation.load()}>
+          The messages cannot be loaded right now.
+        </LoadFailure>
       )}
       {isEmpty && waiting.length === 0 && <Notice>Nothing said yet. Say hello.</Notice>}
-      {groupsOf(talk.messages).map((group) => (
+      {groupMessages(talk.messages).map((group) => (
         <GroupView key={group.messages[0]?.seq} {...group} isOwn={group.userId === session.userId} />
       ))}
       {waiting.map((each) => (
@@ -50,14 +52,14 @@ export function Messages({ chat, session, conversation }: MessagesProps) {
   );
 }
 
-function GroupView({ at, author, beginsDay, messages, isOwn }: Group & { readonly isOwn: boolean }) {
+function GroupView({ at, author, beginsDay, messages, isOwn }: MessageGroup & { readonly isOwn: boolean }) {
   return (
     <>
-      {beginsDay && <h2 className="day">{dayOf(at)}</h2>}
+      {beginsDay && <h2 className="day">{formatDay(at)}</h2>}
       <div className="group" data-own={isOwn || undefined}>
         <p className="by">
           <span className={isOwn ? 'aside' : undefined}>{isOwn ? 'You' : author}</span>{' '}
-          <time dateTime={at.toISOString()}>{timeOf(at)}</time>
+          <time dateTime={at.toISOString()}>{formatTime(at)}</time>
         </p>
         {messages.map(({ seq, text }) => (
           <p key={seq} className="message">
@@ -81,7 +83,7 @@ function WaitingView({ id, text, problem, sendAgain }: UnsentMessage & { readonl
           <button type="button" onClick={sendAgain}>
             Send again
           </button>{' '}
-          <button type="button" onClick={() => removeWaiting(id)}>
+          <button type="button" onClick={() => removeUnsentMessage(id)}>
             Remove
           </button>
         </p>

@@ -30,13 +30,13 @@ function change(next: (waiting: readonly UnsentMessage[]) => readonly UnsentMess
   outbox.set(waiting);
 }
 
-export function addWaiting(chatId: number, text: string): UnsentMessage {
+export function addUnsentMessage(chatId: number, text: string): UnsentMessage {
   const added = { id: crypto.randomUUID(), chatId, text };
   change((waiting) => [...waiting, added]);
   return added;
 }
 
-export function removeWaiting(id: string | undefined): void {
+export function removeUnsentMessage(id: string | undefined): void {
   if (outbox.value.some((each) => each.id === id)) change((all) => all.filter((each) => each.id !== id));
 }
 

@@ -1,6 +1,6 @@
 import type { Message } from '../../contracts/chat.ts';
 
-export type { Message, Overview as Chat } from '../../contracts/chat.ts';
+export type { ChatOverview as Chat, Message } from '../../contracts/chat.ts';
 
 /** A frame that the chat service sends over a WebSocket. */
 export type Frame =

@@ -1,5 +1,5 @@
 import type { BarberReport } from '../../contracts/analytics.ts';
-import { amount, duration } from './columns.ts';
+import { formatAmount, formatDuration } from './columns.ts';
 
 const dayMs = 86_400_000;
 type Point = readonly [atMs: number, value: number];
@@ -36,7 +36,7 @@ const perDay =
 const measures: readonly Measure[] = [
   {
     title: 'Revenue, running total',
-    format: amount,
+    format: formatAmount,
     points(...given) {
       let total = 0;
       return perDay((day) => day.revenue)(...given).map(([atMs, value]) => {
@@ -45,15 +45,15 @@ const measures: readonly Measure[] = [
       });
     },
   },
-  { title: 'Appointments per day', format: amount, points: perDay((day) => day.appointments) },
+  { title: 'Appointments per day', format: formatAmount, points: perDay((day) => day.appointments) },
   {
     title: 'Messages per day',
-    format: amount,
+    format: formatAmount,
     points: perDay((day) => day.messages_sent + day.messages_received),
   },
   {
     title: 'Median response',
-    format: duration,
+    format: formatDuration,
     points: (days) =>
       days.flatMap(({ date, median_response_s: value }): Point[] =>
         value === null ? [] : [[Date.parse(date), value]],
@@ -85,7 +85,7 @@ function Chart({ measure, series, from, to }: ChartsProps & { readonly measure: 
   const lines = series.map((each) => ({ ...each, points: measure.points(each.report.days, fromMs, toMs) }));
   const peakOf = (points: readonly Point[]) => points.reduce((peak, [, value]) => Math.max(peak, value), 0);
   const peak = Math.max(0, ...lines.map(({ points }) => peakOf(points)));
-  const unit = measure.format !== duration || peak < 120 ? 1 : peak < 7_200 ? 60 : 3_600;
+  const unit = measure.format !== formatDuration || peak < 120 ? 1 : peak < 7_200 ? 60 : 3_600;
   const top = 2 * unit * roundUp(peak / unit / 2);
   const place = ([atMs, value]: Point): string =>
     `${toMs === fromMs ? 50 : (100 * (atMs - fromMs)) / (toMs - fromMs)},${100 - (100 * value) / top}`;

@@ -1,17 +1,17 @@
-import type { Figures } from '../../contracts/analytics.ts';
+import type { BarberMetrics } from '../../contracts/analytics.ts';
 
 const number = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
 
-export const amount = (value: number): string => number.format(value);
+export const formatAmount = (value: number): string => number.format(value);
 
-export function duration(seconds: number): string {
+export function formatDuration(seconds: number): string {
   if (seconds < 120) return `${Number(seconds.toFixed(seconds < 10 ? 1 : 0))} s`;
   return seconds < 7_200
     ? `${Number((seconds / 60).toFixed(1))} min`
     : `${Number((seconds / 3_600).toFixed(1))} h`;
 }
 
-export const labels: Readonly<Record<keyof Figures, string>> = {
+export const metricLabels: Readonly<Record<keyof BarberMetrics, string>> = {
   revenue: 'Revenue',
   appointments: 'Appointments',
   completed: 'Completed',
@@ -24,10 +24,10 @@ export const labels: Readonly<Record<keyof Figures, string>> = {
   median_response_s: 'Median response',
 };
 
-export const metricNames = Object.keys(labels) as (keyof Figures)[];
+export const metricNames = Object.keys(metricLabels) as (keyof BarberMetrics)[];
 
-export function formatMetric(metrics: Figures, name: keyof Figures): string {
+export function formatMetric(metrics: BarberMetrics, name: keyof BarberMetrics): string {
   const value = metrics[name];
   if (value === null) return '–';
-  return name === 'median_response_s' ? duration(value) : amount(value);
+  return name === 'median_response_s' ? formatDuration(value) : formatAmount(value);
 }

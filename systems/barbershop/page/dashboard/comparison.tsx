@@ -1,11 +1,11 @@
 import { useState } from 'react';
-import type { BarberRow, Figures } from '../../contracts/analytics.ts';
-import { formatMetric, labels, metricNames } from './columns.ts';
+import type { BarberMetrics, BarberRow } from '../../contracts/analytics.ts';
+import { formatMetric, metricLabels, metricNames } from './columns.ts';
 
-type Column = keyof Figures | 'name' | 'rating';
-const titles: Readonly<Record<Column, string>> = { name: 'Barber', rating: 'Rating', ...labels };
+type Column = keyof BarberMetrics | 'name' | 'rating';
+const titles: Readonly<Record<Column, string>> = { name: 'Barber', rating: 'Rating', ...metricLabels };
 
-export const nameOf = (barber: BarberRow): string => `${barber.first_name} ${barber.last_name}`;
+export const barberNameOf = (barber: BarberRow): string => `${barber.first_name} ${barber.last_name}`;
 
 interface ComparisonProps {
   readonly barbers: readonly BarberRow[];
@@ -18,7 +18,7 @@ interface ComparisonProps {
  * Compares all barbers in a table. A click on a column's title sorts by it, and another click reverses the
  * order.
  */
-export function Comparison({ barbers, charted, toggle }: ComparisonProps) {
+export function BarberComparison({ barbers, charted, toggle }: ComparisonProps) {
   const [by, setBy] = useState<Column>('revenue');
   const [isDescending, setDescending] = useState(true);
   const sortBy = (column: Column): void => {
@@ -27,7 +27,7 @@ export function Comparison({ barbers, charted, toggle }: ComparisonProps) {
   };
   const sorted = barbers.toSorted((one, other) => {
     const sign = isDescending ? -1 : 1;
-    if (by === 'name') return sign * nameOf(one).localeCompare(nameOf(other));
+    if (by === 'name') return sign * barberNameOf(one).localeCompare(barberNameOf(other));
     // A missing value comes last in both directions.
     if (one[by] === null || other[by] === null)
       return Number(one[by] === null) - Number(other[by] === null);
@@ -62,7 +62,7 @@ export function Comparison({ barbers, charted, toggle }: ComparisonProps) {
                       disabled={slot < 0 && !charted.includes(undefined)}
                       onChange={() => toggle(barber.employee_id)}
                     />
-                    {nameOf(barber)}
+                    {barberNameOf(barber)}
                   </label>
                 </th>
                 <td>{barber.rating}</td>

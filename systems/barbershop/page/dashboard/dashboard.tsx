@@ -1,17 +1,17 @@
 import { useCallback, useState } from 'react';
 import type { BarberReport, BarbersReport } from '../../contracts/analytics.ts';
-import { Problem } from '../form.tsx';
+import { ErrorMessage } from '../form.tsx';
 import { limits } from '../limits.ts';
-import { Notice, Pending } from '../notice.tsx';
-import { analytics } from '../session/clients.ts';
+import { LoadingPlaceholder, Notice } from '../notice.tsx';
+import { analyticsApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
-import { dayOf, timeOf } from '../times.ts';
+import { formatDay, formatTime } from '../times.ts';
 import { Title } from '../title.tsx';
 import { useAttempt } from '../use-attempt.ts';
-import { type Loaded, useLoaded } from '../use-loaded.ts';
+import { type LoadState, useLoaded } from '../use-loaded.ts';
 import { Charts, type Series } from './chart.tsx';
-import { formatMetric, labels, metricNames } from './columns.ts';
-import { Comparison, nameOf } from './comparison.tsx';
+import { formatMetric, metricLabels, metricNames } from './columns.ts';
+import { BarberComparison, barberNameOf } from './comparison.tsx';
 
 interface Range {
   readonly from: string;
@@ -49,7 +49,7 @@ export function Dashboard({ session }: { readonly session: Session }) {
           Download CSV
         </button>
       </div>
-      <Problem>{isValid ? problem : 'Choose two dates, the earlier one first.'}</Problem>
+      <ErrorMessage>{isValid ? problem : 'Choose two dates, the earlier one first.'}</ErrorMessage>
       {isValid &&
         (isAdmin ? <AllBarbers range={range} /> : <OneBarber id={session.userId} range={range} />)}
     </div>
@@ -59,7 +59,7 @@ export function Dashboard({ session }: { readonly session: Session }) {
 function AllBarbers({ range }: { readonly range: Range }) {
   const [chosen, setChosen] = useState<readonly (number | undefined)[]>();
   const load = useCallback(async () => {
-    const report = (await analytics.barbers(range)) as BarbersReport;
+    const report = (await analyticsApi.barbers(range)) as BarbersReport;
     const ids = report.barbers.toSorted((a, b) => b.revenue - a.revenue).map((each) => each.employee_id);
     const slots = chosen ?? Array.from({ length: limits.chartedBarbersMax }, (_, slot) => ids[slot]);
     const charted = slots.map((id) => ids.find((each) => each === id));
@@ -70,7 +70,7 @@ function AllBarbers({ range }: { readonly range: Range }) {
     return { ...report, range, charted, series };
   }, [range, chosen]);
   const loaded = useLoaded(load, limits.dashboardRefreshMs);
-  if (loaded.value === undefined) return <Pending what="the statistics" loaded={loaded} />;
+  if (loaded.value === undefined) return <LoadingPlaceholder what="the statistics" loaded={loaded} />;
   const { barbers, series } = loaded.value;
   const charted = (chosen ?? loaded.value.charted).map((id) =>
     barbers.some((each) => each.employee_id === id) ? id : undefined,
@@ -87,7 +87,7 @@ function AllBarbers({ range }: { readonly range: Range }) {
       {barbers.length === 0 ? (
         <Notice>There are no barbers yet.</Notice>
       ) : (
-        <Comparison {...{ barbers, charted, toggle }} />
+        <BarberComparison {...{ barbers, charted, toggle }} />
       )}
       <ul className="legend">
         {series.map(({ report, slot }) => (
@@ -95,7 +95,7 @@ function AllBarbers({ range }: { readonly range: Range }) {
             <svg viewBox="0 0 32 4" data-slot={slot} aria-hidden="true">
               <polyline points="0,2 32,2" />
             </svg>
-            {nameOf(report)}
+            {barberNameOf(report)}
           </li>
         ))}
       </ul>
@@ -110,7 +110,7 @@ function OneBarber({ id, range }: { readonly id: number; readonly range: Range }
     return { as_of: report?.as_of ?? null, report, range };
   }, [id, range]);
   const loaded = useLoaded(load, limits.dashboardRefreshMs);
-  if (loaded.value === undefined) return <Pending what="your statistics" loaded={loaded} />;
+  if (loaded.value === undefined) return <LoadingPlaceholder what="your statistics" loaded={loaded} />;
   const { report } = loaded.value;
   if (report === null) return <Notice>Your statistics will be here in a moment.</Notice>;
   return (
@@ -119,7 +119,7 @@ function OneBarber({ id, range }: { readonly id: number; readonly range: Range }
       <dl className="totals">
         {metricNames.map((name) => (
           <div key={name}>
-            <dt>{labels[name]}</dt>
+            <dt>{metricLabels[name]}</dt>
             <dd>{formatMetric(report, name)}</dd>
           </div>
         ))}
@@ -129,9 +129,11 @@ function OneBarber({ id, range }: { readonly id: number; readonly range: Range }
   );
 }
 
-function AsOf({ loaded }: { readonly loaded: Loaded<Pick<BarbersReport, 'as_of'>> }) {
+function AsOf({ loaded }: { readonly loaded: LoadState<Pick<BarbersReport, 'as_of'>> }) {
   const at = loaded.value?.as_of == null ? undefined : new Date(loaded.value.as_of);
-  const updated = at ? `Updated: ${dayOf(at)}, ${timeOf(at)}.` : 'Earlier data is still being loaded.';
+  const updated = at
+    ? `Updated: ${formatDay(at)}, ${formatTime(at)}.`
+    : 'Earlier data is still being loaded.';
   return (
     <p className="lead">
       {updated} Days are in UTC.{' '}
@@ -144,7 +146,7 @@ function AsOf({ loaded }: { readonly loaded: Loaded<Pick<BarbersReport, 'as_of'>
 
 /** Returns null for a barber whom the warehouse does not have yet, or any more. */
 async function reportOf(id: number, range: Range): Promise<BarberReport | null> {
-  const found = await analytics.barber.result({ ...range, id: `${id}` });
+  const found = await analyticsApi.barber.result({ ...range, id: `${id}` });
   return found.ok ? (found.value as BarberReport) : null;
 }
 
@@ -152,8 +154,8 @@ async function reportOf(id: number, range: Range): Promise<BarberReport | null> 
 async function download(range: Range, id: number | undefined): Promise<void> {
   const query = { ...range, format: 'csv' };
   const csv = await (id === undefined
-    ? analytics.barbers(query)
-    : analytics.barber({ ...query, id: `${id}` }));
+    ? analyticsApi.barbers(query)
+    : analyticsApi.barber({ ...query, id: `${id}` }));
   // The byte order mark makes spreadsheets read the names as UTF-8.
   const file = new Blob(['\uFEFF', await (csv as Response).text()], { type: 'text/csv' });
   const link = Object.assign(document.createElement('a'), {

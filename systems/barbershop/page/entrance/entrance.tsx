@@ -1,6 +1,6 @@
-import { address } from '../address.ts';
-import { Board } from '../barbers/board.tsx';
-import { Field, Form, Submit } from '../form.tsx';
+import { currentRoute } from '../address.ts';
+import { BarberRatings } from '../barbers/board.tsx';
+import { Field, Form, SubmitButton } from '../form.tsx';
 import { Link } from '../link.tsx';
 import { BarberPole } from '../pole.tsx';
 import { type Registration, signIn, signUp } from '../session/account.ts';
@@ -10,7 +10,7 @@ import { Title } from '../title.tsx';
 
 /** The signed-out page: the sign-in form and the list of barbers. */
 export function SignedOutPage() {
-  const isNew = useStore(address) === '/signup';
+  const isNew = useStore(currentRoute) === '/signup';
   return (
     <div className="entrance">
       <main>
@@ -21,7 +21,7 @@ export function SignedOutPage() {
       </main>
       <BarberPole />
       <aside>
-        <Board />
+        <BarberRatings />
       </aside>
     </div>
   );
@@ -35,7 +35,7 @@ function SignIn() {
       <p className="lead">{why ?? 'Sign in to talk to your barber.'}</p>
       <Field label="Username" name="username" autoComplete="username" autoCapitalize="none" />
       <Field label="Password" name="password" type="password" autoComplete="current-password" />
-      <Submit>Sign in</Submit>
+      <SubmitButton>Sign in</SubmitButton>
       <p>
         New here? <Link to="/signup">Sign up</Link>
       </p>
@@ -69,7 +69,7 @@ function SignUp() {
         maxLength={32}
       />
       <Field label="Password" name="password" type="password" autoComplete="new-password" maxLength={128} />
-      <Submit>Sign up</Submit>
+      <SubmitButton>Sign up</SubmitButton>
       <p>
         Been here before? <Link to="/">Sign in</Link>
       </p>

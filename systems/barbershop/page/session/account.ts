@@ -1,21 +1,21 @@
 import { InvalidInput } from 'holdfast/client';
 import { forgetMessages } from '../chats/outbox.ts';
-import { authen, bearer, gateway, guest } from './clients.ts';
-import { dropSession, keepSession, session } from './session.ts';
+import { anonymousAuthenApi, authenApi, gatewayApi, withBearerToken } from './clients.ts';
+import { dropSession, session, storeSession } from './session.ts';
 
 /** Operations on the signed-in user's own account. */
 
 export async function signIn(username: string, password: string): Promise<void> {
-  const { user_id: userId, token } = await guest.signIn({ username, password });
-  const person = await guest.check({ user_id: `${userId}` }, bearer(token));
+  const { user_id: userId, token } = await anonymousAuthenApi.signIn({ username, password });
+  const person = await anonymousAuthenApi.check({ user_id: `${userId}` }, withBearerToken(token));
   const { first_name: firstName, last_name: lastName, user_type: userType } = person;
-  keepSession({ userId, token, username, firstName, lastName, userType });
+  storeSession({ userId, token, username, firstName, lastName, userType });
 }
 
-export type Registration = Parameters<typeof guest.signUp>[0];
+export type Registration = Parameters<typeof anonymousAuthenApi.signUp>[0];
 
 export async function signUp(registration: Registration): Promise<void> {
-  const { error } = await guest.signUp.result(registration);
+  const { error } = await anonymousAuthenApi.signUp.result(registration);
   if (error) throw new InvalidInput(error.message, [{ field: 'username', message: error.message }]);
   await signIn(registration.username, registration.password);
 }
@@ -24,7 +24,7 @@ export async function signUp(registration: Registration): Promise<void> {
 export async function signOut(): Promise<void> {
   forgetMessages();
   try {
-    await authen.signOut();
+    await authenApi.signOut();
     dropSession();
   } catch {
     dropSession('You are signed out here. Other devices could not be notified: sign out there as well.');
@@ -35,12 +35,12 @@ export async function signOut(): Promise<void> {
 export async function changePassword(from: string, to: string): Promise<void> {
   // The username is read first, because another tab may notice that the session has ended and clear it.
   const username = session.value?.username;
-  await authen.changePassword({ password: from, new_password: to });
+  await authenApi.changePassword({ password: from, new_password: to });
   if (username !== undefined) await signIn(username, to);
 }
 
 export async function deleteAccount(): Promise<void> {
-  await gateway.deleteAccount({ id: session.value?.userId ?? 0 });
+  await gatewayApi.deleteAccount({ id: session.value?.userId ?? 0 });
   forgetMessages();
   dropSession('Your account is deleted, and your conversations with it.');
 }

@@ -5,12 +5,12 @@ import { BookingApi } from '../../contracts/booking.ts';
 import { ChatApi } from '../../contracts/chat.ts';
 import { GatewayApi } from '../../contracts/gateway.ts';
 import { limits } from '../limits.ts';
-import { codeOf } from './problems.ts';
-import { dropSession, keepSession, type Session, session } from './session.ts';
+import { errorCodeOf } from './problems.ts';
+import { dropSession, type Session, session, storeSession } from './session.ts';
 
 const ended = 'Your session has ended. Sign in to go on where you were.';
 
-export const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
+export const withBearerToken = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
 
 function send(url: string, init: RequestInit): Promise<Response> {
   const signals = [AbortSignal.timeout(limits.requestMs), init.signal ?? []];
@@ -21,7 +21,7 @@ function send(url: string, init: RequestInit): Promise<Response> {
 async function sendAsUser(url: string, init: RequestInit): Promise<Response> {
   const token = (await freshSession())?.token;
   if (token === undefined) return Response.json({ detail: ended }, { status: 401 });
-  const headers = { ...Object.fromEntries(new Headers(init.headers)), ...bearer(token).headers };
+  const headers = { ...Object.fromEntries(new Headers(init.headers)), ...withBearerToken(token).headers };
   const response = await send(url, { ...init, headers });
   // Another tab, or another device, may have ended the session; or begun a new one meanwhile.
   if (response.status === 401 && session.value?.token === token) dropSession(ended);
@@ -29,12 +29,12 @@ async function sendAsUser(url: string, init: RequestInit): Promise<Response> {
 }
 
 /** An anonymous client, which sends no token. */
-export const guest = createClient(AuthenApi, { fetch: send });
-export const authen = createClient(AuthenApi, { fetch: sendAsUser });
+export const anonymousAuthenApi = createClient(AuthenApi, { fetch: send });
+export const authenApi = createClient(AuthenApi, { fetch: sendAsUser });
 export const chatApi = createClient(ChatApi, { fetch: sendAsUser });
-export const booking = createClient(BookingApi, { fetch: sendAsUser });
-export const analytics = createClient(AnalyticsApi, { fetch: sendAsUser });
-export const gateway = createClient(GatewayApi, { fetch: sendAsUser });
+export const bookingApi = createClient(BookingApi, { fetch: sendAsUser });
+export const analyticsApi = createClient(AnalyticsApi, { fetch: sendAsUser });
+export const gatewayApi = createClient(GatewayApi, { fetch: sendAsUser });
 
 let refreshing: Promise<void> | undefined;
 
@@ -51,10 +51,10 @@ export async function freshSession(): Promise<Session | undefined> {
 
 async function refresh(current: Session): Promise<void> {
   try {
-    const { token } = await guest.refresh(undefined, bearer(current.token));
-    if (session.value?.userId === current.userId) keepSession({ ...session.value, token });
+    const { token } = await anonymousAuthenApi.refresh(undefined, withBearerToken(current.token));
+    if (session.value?.userId === current.userId) storeSession({ ...session.value, token });
   } catch (error) {
     // The old token may still be valid for a while, during which the refresh is retried.
-    if (codeOf(error) === 'unauthenticated') dropSession(ended);
+    if (errorCodeOf(error) === 'unauthenticated') dropSession(ended);
   }
 }

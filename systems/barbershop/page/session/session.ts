@@ -33,7 +33,7 @@ addEventListener('pageshow', ({ persisted }) => {
   if (persisted) session.set(read());
 });
 
-export function keepSession(started: Omit<Session, 'endsAtMs'>): void {
+export function storeSession(started: Omit<Session, 'endsAtMs'>): void {
   const next: Session = { ...started, endsAtMs: Date.now() + lifetimeMsOf(started.token) };
   localStorage.setItem(key, JSON.stringify(next));
   signOutReason.set(undefined);

@@ -1,7 +1,17 @@
 import type { Prng } from 'holdfast/std';
-import { mutated } from './mutation.ts';
+import { mutateBytes } from './mutation.ts';
 import type { RoguePeer } from './rogue-peer.ts';
-import { id, join, record, recordKinds, records, text, u8, varint, vector } from './wire.ts';
+import {
+  concatBytes,
+  encodeId,
+  encodeRecord,
+  encodeRecords,
+  encodeText,
+  encodeVector,
+  recordKinds,
+  u8,
+  varint,
+} from './wire.ts';
 
 const liesOfARound = 20;
 
@@ -16,13 +26,13 @@ export async function sendMutatedMessages(rogue: RoguePeer, prng: Prng): Promise
   const { ups } = rogue;
   const epoch = await rogue.enter();
   for (let count = 0; count < liesOfARound && rogue.ups === ups; count++) {
-    const said = records(epoch, [put(rogue), put(rogue)]);
+    const said = encodeRecords(epoch, [put(rogue), put(rogue)]);
     const heard = rogue.heard.get(1 + prng.below(6)) ?? said;
-    const lie = mutated(prng.chance(0.5) ? heard : said, prng);
+    const lie = mutateBytes(prng.chance(0.5) ? heard : said, prng);
     rogue.say(1 + prng.below(7), lie);
     if (!prng.chance(0.2)) continue;
-    const chunk = lengthPrefixed(mutated(whole([put(rogue)]), prng));
-    await sendSnapshot(rogue, [prng.chance(0.8) ? chunk : mutated(chunk, prng)], { epoch });
+    const chunk = lengthPrefixed(mutateBytes(singleChunkSnapshot([put(rogue)]), prng));
+    await sendSnapshot(rogue, [prng.chance(0.8) ? chunk : mutateBytes(chunk, prng)], { epoch });
   }
   await rogue.again();
 }
@@ -54,7 +64,7 @@ export function sendSnapshot(
       }
       if (!staysOpen) stream?.end();
     };
-    const stream = rogue.link.openStream(snapshotStream, join(varint(epoch), u8(isWhole ? 1 : 0)), {
+    const stream = rogue.link.openStream(snapshotStream, concatBytes(varint(epoch), u8(isWhole ? 1 : 0)), {
       data: () => {},
       writable: go,
       closed: (reason = 'ended') => resolve(reason),
@@ -68,22 +78,22 @@ export function sendSnapshot(
 export function lengthPrefixed(chunk: Uint8Array, length = chunk.byteLength): Buffer {
   const head = Buffer.alloc(4);
   head.writeUInt32LE(length);
-  return join(head, chunk);
+  return concatBytes(head, chunk);
 }
 
 /** Encodes a chunk of writes that is not the last. */
 export function writesChunk(writes: readonly Uint8Array[]): Buffer {
-  return join(u8(chunkKinds.entries), ...writes.flatMap((each) => [varint(each.byteLength), each]));
+  return concatBytes(u8(chunkKinds.entries), ...writes.flatMap((each) => [varint(each.byteLength), each]));
 }
 
 /** Encodes the final chunk of a snapshot or, unless `isLast`, a piece of its trailer. */
 export function finalChunk(end: Uint8Array, isLast = true): Buffer {
-  return join(writesChunk([]), varint(0), u8(isLast ? chunkKinds.end : chunkKinds.endPiece), end);
+  return concatBytes(writesChunk([]), varint(0), u8(isLast ? chunkKinds.end : chunkKinds.endPiece), end);
 }
 
 /** Encodes a whole snapshot as one chunk. */
-export function whole(writes: readonly Uint8Array[], parts: HeaderParts = {}): Buffer {
-  return join(writesChunk(writes), varint(0), u8(chunkKinds.end), varint(0), snapshotHeader(parts));
+export function singleChunkSnapshot(writes: readonly Uint8Array[], parts: HeaderParts = {}): Buffer {
+  return concatBytes(writesChunk(writes), varint(0), u8(chunkKinds.end), varint(0), snapshotHeader(parts));
 }
 
 type Vector = Iterable<readonly [string, number]>;
@@ -105,11 +115,11 @@ export interface HeaderParts {
 export function snapshotHeader(parts: HeaderParts = {}): Buffer {
   const { applied = [], stable = [], claims = [], horizon = 0, stampMax = 0 } = parts;
   const lists = [parts.members, parts.lives, parts.abandoned, parts.vouched, parts.steps];
-  return join(
-    ...[applied, stable, claims].map(vector),
+  return concatBytes(
+    ...[applied, stable, claims].map(encodeVector),
     varint(horizon),
     varint(stampMax),
-    ...lists.map((list = []) => join(varint(list.length), ...list)),
+    ...lists.map((list = []) => concatBytes(varint(list.length), ...list)),
   );
 }
 
@@ -123,21 +133,21 @@ export interface RegisterWrite {
 
 export function memberEntry(address: string, isPresent: boolean, by: RegisterWrite): Buffer {
   const { rank = 2, stamp, origin, sequence = 1 } = by;
-  const set = join(u8(1), u8(rank), varint(stamp), text(origin), varint(sequence));
-  return join(text(address), u8(isPresent ? 1 : 0), set, u8(1), id(origin), set);
+  const set = concatBytes(u8(1), u8(rank), varint(stamp), encodeText(origin), varint(sequence));
+  return concatBytes(encodeText(address), u8(isPresent ? 1 : 0), set, u8(1), encodeId(origin), set);
 }
 
 export function incarnationEntry(origin: string, node: string, start: number, stamp: number): Buffer {
-  return join(id(origin), id(node), varint(start), varint(stamp));
+  return concatBytes(encodeId(origin), encodeId(node), varint(start), varint(stamp));
 }
 
 /** Encodes a claim: at sequence `at`, `claimer` had applied `origin` up to `covers`. */
 export function claimEntry(claimer: string, origin: string, at: number, covers: number): Buffer {
-  return join(id(claimer), id(origin), varint(1), varint(at), varint(covers));
+  return concatBytes(encodeId(claimer), encodeId(origin), varint(1), varint(at), varint(covers));
 }
 
 function put(rogue: RoguePeer): Uint8Array {
   const sequence = rogue.sequence++;
   const head = { origin: rogue.origin, sequence, stamp: Date.now() * 1024 + sequence };
-  return record(recordKinds.put, head, join(text('rogue'), text('"rogue"')));
+  return encodeRecord(recordKinds.put, head, concatBytes(encodeText('rogue'), encodeText('"rogue"')));
 }

@@ -5,7 +5,7 @@ import type { Instance } from '../../testing/instance.ts';
 import { limits } from './limits.ts';
 
 /** The drill's clients without pauses between requests, plus methods that tests wait on. */
-export class Load extends StoreClients {
+export class ContinuousLoad extends StoreClients {
   constructor(replicas: readonly Instance[], sessions: number) {
     super({ addresses: replicas.map(({ address }) => address), sessions });
   }

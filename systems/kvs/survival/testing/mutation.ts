@@ -1,7 +1,7 @@
 import type { Prng } from 'holdfast/std';
 
 /** Returns the bytes with random changes, deletions, insertions or repetitions. */
-export function mutated(bytes: Uint8Array, prng: Prng): Uint8Array {
+export function mutateBytes(bytes: Uint8Array, prng: Prng): Uint8Array {
   const copy = Buffer.from(bytes);
   switch (prng.below(5)) {
     case 0:

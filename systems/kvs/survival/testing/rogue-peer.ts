@@ -4,7 +4,17 @@ import { type Link, Links } from 'holdfast/link';
 import { freePort, until } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
 import { limits } from './limits.ts';
-import { greetingVerdicts, id, join, messages, records, text, u8, varint, vector } from './wire.ts';
+import {
+  concatBytes,
+  encodeId,
+  encodeRecords,
+  encodeText,
+  encodeVector,
+  greetingVerdicts,
+  messageKinds,
+  u8,
+  varint,
+} from './wire.ts';
 
 export interface RogueOptions {
   /** The replica it attacks. */
@@ -54,7 +64,7 @@ export class RoguePeer {
         },
         message: (_link, kind, payload) => {
           this.heard.set(kind, payload.slice());
-          if (kind === messages.pull) this.pulls++;
+          if (kind === messageKinds.pull) this.pulls++;
         },
         stream: (_link, _kind, _payload, stream) => ({
           data: (bytes) => stream.consumed(bytes.byteLength),
@@ -77,33 +87,36 @@ export class RoguePeer {
 
   greet(applied: Iterable<readonly [string, number]> = [], as: { group?: number } = {}): void {
     this.say(
-      messages.greet,
-      join(
+      messageKinds.greet,
+      concatBytes(
         varint(1),
         varint(as.group ?? 0),
-        text(this.address),
-        id(this.node),
+        encodeText(this.address),
+        encodeId(this.node),
         varint(1),
-        id(this.origin),
-        vector(applied),
+        encodeId(this.origin),
+        encodeVector(applied),
       ),
     );
   }
 
   judge(judgement: (typeof greetingVerdicts)[number]): void {
-    this.say(messages.verdict, join(u8(greetingVerdicts.indexOf(judgement)), u8(1), u8(0), u8(0), u8(0)));
+    this.say(
+      messageKinds.verdict,
+      concatBytes(u8(greetingVerdicts.indexOf(judgement)), u8(1), u8(0), u8(0), u8(0)),
+    );
   }
 
   /** Joins as a replica would. Resolves to the epoch under which its records are accepted. */
   async enter(): Promise<number> {
     this.greet();
     this.judge('open');
-    await until(async () => this.heard.has(messages.verdict), 'the rogue is judged');
-    const isOpen = async (): Promise<boolean> => this.heard.get(messages.verdict)?.[0] === 0;
-    if (!(await isOpen())) this.say(messages.join, join(varint(1), id(this.node)));
+    await until(async () => this.heard.has(messageKinds.verdict), 'the rogue is judged');
+    const isOpen = async (): Promise<boolean> => this.heard.get(messageKinds.verdict)?.[0] === 0;
+    if (!(await isOpen())) this.say(messageKinds.join, concatBytes(varint(1), encodeId(this.node)));
     await until(isOpen, 'the rogue is let in');
     this.greet();
-    await until(async () => this.heard.has(messages.pull), 'the rogue is asked for what it has');
+    await until(async () => this.heard.has(messageKinds.pull), 'the rogue is asked for what it has');
     return this.epoch;
   }
 
@@ -116,12 +129,12 @@ export class RoguePeer {
 
   /** The epoch under which the target currently accepts records. */
   get epoch(): number {
-    const [first = 0] = must(this.heard.get(messages.pull), 'a pull');
+    const [first = 0] = must(this.heard.get(messageKinds.pull), 'a pull');
     return first;
   }
 
   send(...list: readonly Uint8Array[]): void {
-    this.say(messages.records, records(this.epoch, list));
+    this.say(messageKinds.records, encodeRecords(this.epoch, list));
   }
 
   close(): Promise<void> {

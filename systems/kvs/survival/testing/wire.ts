@@ -4,7 +4,7 @@
  */
 
 /** The numeric kinds of the messages between replicas. */
-export const messages = { greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 } as const;
+export const messageKinds = { greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 } as const;
 
 export const recordKinds = {
   put: 1,
@@ -22,7 +22,7 @@ export const greetingVerdicts = ['open', 'rejoin', 'restored', 'fenced', 'foreig
 /** The largest number that the wire format can express. */
 export const hugeNumber = Number.MAX_SAFE_INTEGER;
 
-export function join(...parts: readonly Uint8Array[]): Buffer {
+export function concatBytes(...parts: readonly Uint8Array[]): Buffer {
   return Buffer.concat(parts);
 }
 
@@ -37,19 +37,21 @@ export function varint(value: number): Buffer {
   return Buffer.from([...bytes, rest]);
 }
 
-export function text(value: string): Buffer {
+export function encodeText(value: string): Buffer {
   const bytes = Buffer.from(value);
-  return join(varint(bytes.byteLength), bytes);
+  return concatBytes(varint(bytes.byteLength), bytes);
 }
 
 /** Encodes an id of 16 hexadecimal digits. */
-export function id(hex: string): Buffer {
+export function encodeId(hex: string): Buffer {
   return Buffer.from(hex, 'hex');
 }
 
-export function vector(entries: Iterable<readonly [string, number]>): Buffer {
-  const parts = Array.from(entries, ([origin, sequence]) => join(id(origin), varint(sequence)));
-  return join(varint(parts.length), Buffer.concat(parts));
+export function encodeVector(entries: Iterable<readonly [string, number]>): Buffer {
+  const parts = Array.from(entries, ([origin, sequence]) =>
+    concatBytes(encodeId(origin), varint(sequence)),
+  );
+  return concatBytes(varint(parts.length), Buffer.concat(parts));
 }
 
 export interface TestRecordHead {
@@ -60,15 +62,15 @@ export interface TestRecordHead {
   readonly dependencies?: Iterable<readonly [string, number]>;
 }
 
-export function record(kind: number, head: TestRecordHead, ...body: readonly Uint8Array[]): Buffer {
+export function encodeRecord(kind: number, head: TestRecordHead, ...body: readonly Uint8Array[]): Buffer {
   const { group = 0, origin, sequence, stamp, dependencies = [] } = head;
-  return join(
+  return concatBytes(
     u8(kind),
     varint(group),
-    id(origin),
+    encodeId(origin),
     varint(sequence),
     varint(stamp),
-    vector(dependencies),
+    encodeVector(dependencies),
     ...body,
   );
 }
@@ -82,18 +84,25 @@ export interface OpeningBody {
   readonly handsIn?: number;
 }
 
-export function opening(head: TestRecordHead, body: OpeningBody): Buffer {
+export function encodeOpening(head: TestRecordHead, body: OpeningBody): Buffer {
   const { node, start = 1, address, abandons = [], vouches = [], handsIn = 0 } = body;
-  const lists = [varint(abandons.length), ...abandons.map(id), vector(vouches)];
+  const lists = [varint(abandons.length), ...abandons.map(encodeId), encodeVector(vouches)];
   const rest = [u8(0), ...lists, varint(handsIn)];
-  return record(recordKinds.opening, head, id(node), varint(start), text(address), ...rest);
+  return encodeRecord(
+    recordKinds.opening,
+    head,
+    encodeId(node),
+    varint(start),
+    encodeText(address),
+    ...rest,
+  );
 }
 
-export function member(head: TestRecordHead, address: string, present: boolean): Buffer {
-  return record(recordKinds.member, head, text(address), u8(present ? 1 : 0));
+export function encodeMemberChange(head: TestRecordHead, address: string, present: boolean): Buffer {
+  return encodeRecord(recordKinds.member, head, encodeText(address), u8(present ? 1 : 0));
 }
 
-export function records(epoch: number, list: readonly Uint8Array[]): Buffer {
+export function encodeRecords(epoch: number, list: readonly Uint8Array[]): Buffer {
   const framed = list.flatMap((each) => [varint(each.byteLength), each]);
-  return join(varint(epoch), u8(0), ...framed);
+  return concatBytes(varint(epoch), u8(0), ...framed);
 }

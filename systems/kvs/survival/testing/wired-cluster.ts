@@ -8,16 +8,16 @@ import { Replica } from './replica.ts';
 const port = 8090;
 
 /** Replicas in separate network namespaces, whose links a test can take down. */
-export class WiredCluster {
+export class NamespacedCluster {
   readonly network: Network;
   readonly replicas: readonly Replica[];
   readonly #folder: string;
 
   /** Resolves when every replica has a link to every other. */
-  static async start(size: number): Promise<WiredCluster> {
+  static async start(size: number): Promise<NamespacedCluster> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-netns-'));
     const network = await Network.create({ folder, machines: size, port });
-    const cluster = new WiredCluster(folder, network);
+    const cluster = new NamespacedCluster(folder, network);
     try {
       await Promise.all(cluster.replicas.map((replica) => replica.start()));
       for (const replica of cluster.replicas) {

@@ -17,17 +17,17 @@ export interface ProductQuantity {
   readonly quantity: number;
 }
 
-export type Refusal = 'unknown-product' | 'not-enough-stock';
+export type PurchaseRefusal = 'unknown-product' | 'not-enough-stock';
 
 /** The outcome of a request. */
-export type Verdict =
+export type ReservationOutcome =
   | { readonly kind: 'taken'; readonly pieces: ProductQuantity }
-  | { readonly kind: 'refused'; readonly why: Refusal }
+  | { readonly kind: 'refused'; readonly why: PurchaseRefusal }
   /** The request holds no stock and can never take any. `isBack` is true if it had returned some. */
   | { readonly kind: 'released'; readonly isBack: boolean };
 
 /** A change to the ledger, in journal order. The same entries always produce the same ledger. */
-export type Entry =
+export type LedgerEntry =
   /** The first entry, which occurs exactly once. */
   | { readonly kind: 'opened'; readonly products: readonly Product[] }
   | {
@@ -39,7 +39,7 @@ export type Entry =
   | {
       readonly kind: 'refused';
       readonly id: RequestId;
-      readonly why: Refusal;
+      readonly why: PurchaseRefusal;
       readonly settledBelow: number;
     }
   /** `pieces` is the stock that the request had taken. */

@@ -1,10 +1,10 @@
 import { Prng } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { describeDecision, Model, randomOrder } from '../testing/model.ts';
-import { decodeEntry, encodeEntry, readPart, snapshotOf } from '../wire.ts';
+import { describeDecision, LedgerModel, randomOrder } from '../testing/model.ts';
+import { decodeEntry, encodeEntry, readSnapshotPart, snapshotOf } from '../wire.ts';
 import type { Product, RequestId } from './entries.ts';
-import { type Decision, Ledger } from './ledger.ts';
+import { type ReservationDecision, StockLedger } from './ledger.ts';
 import { quantityLeft } from './stock.ts';
 
 const products: readonly Product[] = [
@@ -13,24 +13,27 @@ const products: readonly Product[] = [
   { name: 'Clue', price: 18, quantity: 0 },
 ];
 
-function opened(): Ledger {
-  const ledger = new Ledger();
+function opened(): StockLedger {
+  const ledger = new StockLedger();
   ledger.enter({ kind: 'opened', products });
   return ledger;
 }
 
-const left = (ledger: Ledger): number[] => ledger.stock.holdings.map(quantityLeft);
+const left = (ledger: StockLedger): number[] => ledger.stock.holdings.map(quantityLeft);
 
 /** Returns the whole state of a ledger as snapshot bytes. */
-function bytesOf(ledger: Ledger): string[] {
+function bytesOf(ledger: StockLedger): string[] {
   const next = snapshotOf(ledger);
   const parts: string[] = [];
   for (let part = next(); part !== undefined; part = next()) parts.push(Buffer.from(part).toString('hex'));
   return parts;
 }
 
-function restored(ledger: Ledger): Ledger {
-  return bytesOf(ledger).reduce((read, part) => readPart(read, Buffer.from(part, 'hex')), new Ledger());
+function restored(ledger: StockLedger): StockLedger {
+  return bytesOf(ledger).reduce(
+    (read, part) => readSnapshotPart(read, Buffer.from(part, 'hex')),
+    new StockLedger(),
+  );
 }
 
 /**
@@ -40,9 +43,9 @@ function runHistory(seed: number): void {
   const prng = new Prng(seed);
   const ledger = opened();
   let replayed = opened();
-  const model = new Model({ Tux: 20, Uno: 15, Clue: 0 });
+  const model = new LedgerModel({ Tux: 20, Uno: 15, Clue: 0 });
   const names = products.map(({ name }) => name);
-  const enter = ({ entry }: Pick<Decision, 'entry'>): void => {
+  const enter = ({ entry }: Pick<ReservationDecision, 'entry'>): void => {
     if (entry === undefined) return;
     ledger.enter(entry);
     replayed.enter(decodeEntry(encodeEntry(entry)));
@@ -74,12 +77,12 @@ it('the ledger matches a simple model, and replaying its entries reproduces it',
 });
 
 describe('a request', () => {
-  const take = (ledger: Ledger, id: RequestId, quantity: number, settledBelow = 0): string => {
+  const take = (ledger: StockLedger, id: RequestId, quantity: number, settledBelow = 0): string => {
     const decision = ledger.take({ id, name: 'Tux', quantity, settledBelow });
     if (decision.entry !== undefined) ledger.enter(decision.entry);
     return describeDecision(decision);
   };
-  const release = (ledger: Ledger, id: RequestId): Decision => {
+  const release = (ledger: StockLedger, id: RequestId): ReservationDecision => {
     const decision = ledger.release(id);
     if (decision.entry !== undefined) ledger.enter(decision.entry);
     return decision;

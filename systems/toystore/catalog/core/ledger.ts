@@ -1,6 +1,6 @@
-import type { Entry, RequestId, Verdict } from './entries.ts';
+import type { LedgerEntry, RequestId, ReservationOutcome } from './entries.ts';
 import { quantityLeft, Stock } from './stock.ts';
-import { Verdicts } from './verdicts.ts';
+import { ReservationOutcomes } from './verdicts.ts';
 
 export interface Order {
   readonly id: RequestId;
@@ -12,14 +12,14 @@ export interface Order {
 }
 
 /** The decision on a request. */
-export interface Decision {
+export interface ReservationDecision {
   /** `settled` means that the request finished long ago and its verdict was discarded. */
-  readonly verdict: Verdict | { readonly kind: 'settled' };
+  readonly verdict: ReservationOutcome | { readonly kind: 'settled' };
   /** Must be committed before the verdict is returned. Undefined if nothing changes. */
-  readonly entry?: Entry;
+  readonly entry?: LedgerEntry;
 }
 
-const settled: Decision = { verdict: { kind: 'settled' } };
+const settled: ReservationDecision = { verdict: { kind: 'settled' } };
 
 /**
  * The catalog's stock, and a verdict for each reservation. Both change only by entries, which are decided
@@ -28,16 +28,16 @@ const settled: Decision = { verdict: { kind: 'settled' } };
  * Invariants: a request takes stock at most once, and always gets the same verdict; a released request has no
  * stock, even if its purchase arrives after its release; stock never becomes negative.
  */
-export class Ledger {
+export class StockLedger {
   readonly stock: Stock;
-  readonly verdicts: Verdicts;
+  readonly verdicts: ReservationOutcomes;
 
-  constructor(stock = new Stock([]), verdicts = new Verdicts()) {
+  constructor(stock = new Stock([]), verdicts = new ReservationOutcomes()) {
     this.stock = stock;
     this.verdicts = verdicts;
   }
 
-  take({ id, name, quantity, settledBelow }: Order): Decision {
+  take({ id, name, quantity, settledBelow }: Order): ReservationDecision {
     if (this.#isSettled(id, settledBelow)) return settled;
     const known = this.verdicts.of(id);
     if (known !== undefined) return { verdict: known };
@@ -50,7 +50,7 @@ export class Ledger {
     return { verdict: { kind: 'taken', pieces }, entry: { kind: 'taken', id, pieces, settledBelow } };
   }
 
-  release(id: RequestId): Decision {
+  release(id: RequestId): ReservationDecision {
     if (this.#isSettled(id, 0)) return settled;
     const known = this.verdicts.of(id);
     if (known?.kind === 'released') return { verdict: known };
@@ -60,7 +60,7 @@ export class Ledger {
   }
 
   /** Returns entries that restock to `full` every product with `few` or fewer left. */
-  restock(few: number, full: number): Entry[] {
+  restock(few: number, full: number): LedgerEntry[] {
     return this.stock.holdings.flatMap((holding) => {
       const left = quantityLeft(holding);
       if (left > few) return [];
@@ -68,7 +68,7 @@ export class Ledger {
     });
   }
 
-  enter(entry: Entry): void {
+  enter(entry: LedgerEntry): void {
     this.stock.enter(entry);
     switch (entry.kind) {
       case 'taken':

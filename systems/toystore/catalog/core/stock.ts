@@ -1,5 +1,5 @@
 import { assert, must } from 'holdfast/std';
-import type { Entry, Product, ProductQuantity } from './entries.ts';
+import type { LedgerEntry, Product, ProductQuantity } from './entries.ts';
 
 /** A product with its stock counters. */
 export interface StockedProduct extends Product {
@@ -29,7 +29,7 @@ export class Stock {
     return this.#holdings.get(name);
   }
 
-  enter(entry: Entry): void {
+  enter(entry: LedgerEntry): void {
     switch (entry.kind) {
       case 'opened':
         assert(this.#holdings.size === 0, 'a ledger is opened once');

@@ -1,15 +1,15 @@
 import { limits } from '../limits.ts';
-import type { RequestId, Verdict } from './entries.ts';
+import type { RequestId, ReservationOutcome } from './entries.ts';
 
 /**
  * The verdicts of requests, so that a repeated request gets the same one. A client that numbers its requests
  * reports the number below which all are settled; those are forgotten, and refused. Of unsettled requests,
  * the oldest are evicted at the limit.
  */
-export class Verdicts {
+export class ReservationOutcomes {
   /** Verdicts in arrival order, oldest first. */
-  readonly #byNumber = new Map<number, Verdict>();
-  readonly #byText = new Map<string, Verdict>();
+  readonly #byNumber = new Map<number, ReservationOutcome>();
+  readonly #byText = new Map<string, ReservationOutcome>();
   #settledBelow: number;
 
   constructor(settledBelow = 0) {
@@ -24,11 +24,11 @@ export class Verdicts {
     return this.#byNumber.size + this.#byText.size;
   }
 
-  of(id: RequestId): Verdict | undefined {
+  of(id: RequestId): ReservationOutcome | undefined {
     return typeof id === 'number' ? this.#byNumber.get(id) : this.#byText.get(id);
   }
 
-  note(id: RequestId, verdict: Verdict): void {
+  note(id: RequestId, verdict: ReservationOutcome): void {
     if (typeof id === 'number') keep(this.#byNumber, id, verdict);
     else keep(this.#byText, id, verdict);
   }
@@ -43,12 +43,12 @@ export class Verdicts {
     }
   }
 
-  entries(): (readonly [RequestId, Verdict])[] {
+  entries(): (readonly [RequestId, ReservationOutcome])[] {
     return [...this.#byNumber, ...this.#byText];
   }
 }
 
-function keep<Id>(verdicts: Map<Id, Verdict>, id: Id, verdict: Verdict): void {
+function keep<Id>(verdicts: Map<Id, ReservationOutcome>, id: Id, verdict: ReservationOutcome): void {
   verdicts.set(id, verdict);
   if (verdicts.size > limits.verdictsMax) verdicts.delete(verdicts.keys().next().value as Id);
 }

@@ -7,7 +7,7 @@ export interface Purchase {
   readonly quantity: number;
 }
 
-export const toys = { Tux: 120, Uno: 60, Clue: 30, Lego: 6 } as const;
+export const initialStock = { Tux: 120, Uno: 60, Clue: 30, Lego: 6 } as const;
 
 /**
  * Combines the observations of all customers. Nothing is released or restocked here, so stock only decreases,
@@ -16,7 +16,7 @@ export const toys = { Tux: 120, Uno: 60, Clue: 30, Lego: 6 } as const;
 export class PurchaseChecker {
   /** The first violation found. */
   problem: string | undefined;
-  readonly #most = new Map<string, number>(Object.entries(toys));
+  readonly #most = new Map<string, number>(Object.entries(initialStock));
   readonly #sold = new Map<string, number>();
   readonly #open = new Map<string, Purchase>();
   readonly #answers = new Map<string, string>();
@@ -30,7 +30,7 @@ export class PurchaseChecker {
   }
 
   newPurchase(prng: Prng): void {
-    const names = Object.keys(toys);
+    const names = Object.keys(initialStock);
     const name = must(names[prng.below(names.length)], 'a toy');
     const id = `request ${this.#open.size + this.#answers.size}`;
     this.#open.set(id, { id, name, quantity: 1 + prng.below(3) });
@@ -65,7 +65,7 @@ export class PurchaseChecker {
       this.#sold.set(name, this.soldOf(name) + quantity);
       this.#know(
         name,
-        must(Object.entries(toys).find(([toy]) => toy === name)?.[1], name) - this.soldOf(name),
+        must(Object.entries(initialStock).find(([toy]) => toy === name)?.[1], name) - this.soldOf(name),
       );
     } else {
       this.#know(name, quantity - 1);

@@ -1,9 +1,9 @@
 import { must, type Prng } from 'holdfast/std';
 import type { RequestId } from '../core/entries.ts';
-import type { Decision, Order } from '../core/ledger.ts';
+import type { Order, ReservationDecision } from '../core/ledger.ts';
 
 /** A reference model of the ledger, which remembers every request's first result forever. */
-export class Model {
+export class LedgerModel {
   readonly left: Map<string, number>;
   readonly #answers = new Map<RequestId, string>();
   readonly #taken = new Map<RequestId, { readonly name: string; readonly quantity: number }>();
@@ -47,7 +47,7 @@ export class Model {
 }
 
 /** Formats a decision as the model would. */
-export function describeDecision({ verdict }: Decision): string {
+export function describeDecision({ verdict }: ReservationDecision): string {
   if (verdict.kind === 'taken') return `${verdict.pieces.quantity} ${verdict.pieces.name}`;
   return verdict.kind === 'refused' ? verdict.why : verdict.kind;
 }

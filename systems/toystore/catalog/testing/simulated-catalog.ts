@@ -4,10 +4,10 @@ import type { Simulation } from 'holdfast/simulator';
 import type { Catalog, StockResult } from '../catalog.ts';
 import { quantityLeft } from '../core/stock.ts';
 import { openCatalog } from '../open.ts';
-import { type Purchase, toys } from './books.ts';
+import { initialStock, type Purchase } from './books.ts';
 
 export const catalogName = 'catalog';
-export const port = 7000;
+export const catalogPort = 7000;
 const restartMs = 500;
 
 /** A front end's request: a stock lookup or a purchase. */
@@ -17,7 +17,7 @@ export interface CatalogRequest {
   readonly purchase?: Purchase;
 }
 
-export interface Reply {
+export interface CatalogReply {
   readonly id: number;
   readonly left?: number;
   readonly answer?: StockResult;
@@ -40,10 +40,10 @@ export class SimulatedCatalog {
     this.catalog = undefined;
     const source = new InvalidationSource({
       host,
-      address: `${catalogName}:${port}`,
+      address: `${catalogName}:${catalogPort}`,
       session: `catalog-${host.random.u32()}`,
     });
-    const listener = { host: catalogName, port };
+    const listener = { host: catalogName, port: catalogPort };
     host.network.listen(
       listener,
       (connection) => source.accept(connection),
@@ -52,7 +52,8 @@ export class SimulatedCatalog {
     const options = {
       host,
       folder: '/data',
-      products: () => Object.entries(toys).map(([name, quantity]) => ({ name, price: 15.99, quantity })),
+      products: () =>
+        Object.entries(initialStock).map(([name, quantity]) => ({ name, price: 15.99, quantity })),
       restockMs: Number.POSITIVE_INFINITY,
       publish: (names: readonly string[], done: () => void) => source.publish(names, done),
       fatal: () => this.#end(),
@@ -73,7 +74,11 @@ export class SimulatedCatalog {
     });
   }
 
-  #answer(catalog: Catalog, { id, name, purchase }: CatalogRequest, reply: (reply: Reply) => void): void {
+  #answer(
+    catalog: Catalog,
+    { id, name, purchase }: CatalogRequest,
+    reply: (reply: CatalogReply) => void,
+  ): void {
     if (purchase !== undefined) {
       catalog.take({ ...purchase, settledBelow: 0 }, (answer) => reply({ id, answer }));
       return;

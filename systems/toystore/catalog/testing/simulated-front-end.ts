@@ -2,8 +2,8 @@ import { Cache, InvalidationFeed } from 'holdfast/cache';
 import type { Host } from 'holdfast/host';
 import type { Simulation } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
-import { type Purchase, type PurchaseChecker, toys } from './books.ts';
-import { type CatalogRequest, catalogName, port, type Reply } from './simulated-catalog.ts';
+import { initialStock, type Purchase, type PurchaseChecker } from './books.ts';
+import { type CatalogReply, type CatalogRequest, catalogName, catalogPort } from './simulated-catalog.ts';
 
 const lookEveryMs = 20;
 const askEveryMs = 30;
@@ -17,7 +17,7 @@ export class SimulatedFrontEnd {
   readonly #host: Host;
   readonly #name: string;
   readonly #books: PurchaseChecker;
-  readonly #asked = new Map<number, (reply: Reply | undefined) => void>();
+  readonly #asked = new Map<number, (reply: CatalogReply | undefined) => void>();
 
   constructor(simulation: Simulation, host: Host, name: string, books: PurchaseChecker) {
     this.#simulation = simulation;
@@ -27,13 +27,13 @@ export class SimulatedFrontEnd {
     this.cache = new Cache({ clock: host.clock, entriesMax: 3 });
     this.feed = new InvalidationFeed({
       host,
-      address: `${name}:${port}`,
-      source: `${catalogName}:${port}`,
+      address: `${name}:${catalogPort}`,
+      source: `${catalogName}:${catalogPort}`,
       session: `${name}-${host.random.u32()}`,
       cache: this.cache,
     });
     simulation.onMessage(name, (message) => {
-      const reply = message as Reply;
+      const reply = message as CatalogReply;
       this.#asked.get(reply.id)?.(reply);
     });
     this.#repeat(lookEveryMs, () => this.#look());
@@ -41,7 +41,7 @@ export class SimulatedFrontEnd {
   }
 
   #look(): void {
-    const names = Object.keys(toys);
+    const names = Object.keys(initialStock);
     const name = must(names[this.#simulation.prng.below(names.length)], 'a toy');
     const most = this.#books.mostOf(name);
     const load = (done: Parameters<Parameters<Cache<number>['ask']>[1]>[0]): void => {
@@ -69,9 +69,9 @@ export class SimulatedFrontEnd {
   }
 
   /** `done` receives undefined on a timeout. */
-  #ask(question: Omit<CatalogRequest, 'id'>, done: (reply: Reply | undefined) => void): void {
+  #ask(question: Omit<CatalogRequest, 'id'>, done: (reply: CatalogReply | undefined) => void): void {
     const id = this.#host.random.u32();
-    const end = (reply: Reply | undefined): void => {
+    const end = (reply: CatalogReply | undefined): void => {
       timer.cancel();
       this.#asked.delete(id);
       done(reply);

@@ -3,7 +3,7 @@ import { CatalogStandIn } from './catalog-stand-in.ts';
 import { OrdersStandIn } from './orders-stand-in.ts';
 
 /** A front end process, with in-process stand-ins for the services that it calls. */
-export class Store {
+export class FrontEndFixture {
   readonly frontEnd: ServiceProcess;
   readonly catalog: CatalogStandIn;
   readonly orders: OrdersStandIn;
@@ -14,14 +14,14 @@ export class Store {
     this.orders = orders;
   }
 
-  static async start(environment: Readonly<Record<string, string>> = {}): Promise<Store> {
+  static async start(environment: Readonly<Record<string, string>> = {}): Promise<FrontEndFixture> {
     const port = await freePort();
     const catalog = await new CatalogStandIn(port).start();
     const orders = await OrdersStandIn.start();
     const env = { CATALOG_PORT: String(port), ...orders.environment, ...environment };
     const main = 'systems/toystore/front-end/main.ts';
     const frontEnd = await new ServiceProcess(main, { port: await freePort(), env }).start();
-    return new Store(frontEnd, catalog, orders);
+    return new FrontEndFixture(frontEnd, catalog, orders);
   }
 
   /** Resolves when the cache has subscribed to invalidations and is therefore in use. */

@@ -15,7 +15,7 @@ export interface LoadCommandResult {
   readonly files: Readonly<Record<'latency-by-p.svg' | 'latency-over-time.svg' | 'results.json', string>>;
 }
 
-export interface VisitOptions {
+export interface LoadCommandOptions {
   readonly interrupted?: AbortSignal;
   /** Whether `holdfast up` runs. */
   readonly running?: boolean;
@@ -25,7 +25,7 @@ export interface VisitOptions {
 export async function runLoadCommand(
   store: StandInStore,
   options: LoadContext['options'],
-  { interrupted = new AbortController().signal, running = true }: VisitOptions = {},
+  { interrupted = new AbortController().signal, running = true }: LoadCommandOptions = {},
 ): Promise<LoadCommandResult> {
   const [out, err, progress, killed]: [string[], string[], number[], string[]] = [[], [], [], []];
   const dataFolder = mkdtempSync(path.join(tmpdir(), 'holdfast-toystore-load-'));

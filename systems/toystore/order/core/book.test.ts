@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { digestOf } from '../digest.ts';
 import { limits } from '../limits.ts';
-import { Book } from './book.ts';
-import { type Command, decodeStanding, encodeCommand, type RequestState } from './commands.ts';
+import { OrderBook } from './book.ts';
+import { decodeRequestState, encodeCommand, type OrderBookCommand, type RequestState } from './commands.ts';
 
 const keyOf = (number: number): string => digestOf(String(number));
 
 /** Applies commands to a book with consecutive log indexes. */
 class Reader {
-  readonly book = new Book();
+  readonly book = new OrderBook();
   index = 0;
 
-  do(command: Command): RequestState {
+  do(command: OrderBookCommand): RequestState {
     this.index += 1;
-    return decodeStanding(this.book.apply(encodeCommand(command), this.index));
+    return decodeRequestState(this.book.apply(encodeCommand(command), this.index));
   }
 
   intent(key: number, name = 'Tux', quantity = 1, offset = 0): number {
@@ -26,7 +26,7 @@ class Reader {
   }
 }
 
-function partsOf(book: Book): Uint8Array[] {
+function partsOf(book: OrderBook): Uint8Array[] {
   const next = book.snapshot();
   const parts: Uint8Array[] = [];
   for (let part = next(); part !== undefined; part = next()) parts.push(part);
@@ -136,7 +136,7 @@ describe('a snapshot', () => {
     for (let part = next(); part !== undefined; part = next()) parts.push(part);
     expect(Buffer.concat(parts).equals(Buffer.concat(expected))).toBe(true);
 
-    const copy = new Book();
+    const copy = new OrderBook();
     copy.restore(parts);
     expect(copy.orders.length).toBe(limits.pageOrders + 10);
     expect(copy.orders.at(4_100)).toEqual({ number: 4_100, name: `toy ${4_101 % 150}`, quantity: 4_101 });

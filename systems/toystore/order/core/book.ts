@@ -1,5 +1,11 @@
 import type { StateMachine } from 'holdfast/replicated-log';
-import { type Command, decodeCommand, encodeStanding, type Key, type RequestState } from './commands.ts';
+import {
+  decodeCommand,
+  encodeRequestState,
+  type IdempotencyDigest,
+  type OrderBookCommand,
+  type RequestState,
+} from './commands.ts';
 import { OrderKeys } from './order-keys.ts';
 import { type OrderList, Orders } from './orders.ts';
 import { type OpenRequest, readSnapshot, snapshotParts } from './snapshot.ts';
@@ -14,13 +20,13 @@ import { type OpenRequest, readSnapshot, snapshotParts } from './snapshot.ts';
  * abandoned request stays open until the catalog confirms that it holds no stock for it, so the catalog needs
  * nothing below `settledBelow`.
  */
-export class Book implements StateMachine {
+export class OrderBook implements StateMachine {
   #orders = new Orders();
   #keys = new OrderKeys();
   /** By request, oldest first: pending ones, and abandoned ones until they are released. */
   #open = new Map<number, OpenRequest>();
   /** The pending requests, by key. */
-  #pending = new Map<Key, number>();
+  #pending = new Map<IdempotencyDigest, number>();
   /** A request's id is this offset plus its intent's log index. The offset never decreases. */
   #offset = 0;
   /** The latest request id, or 0 before the first. */
@@ -41,12 +47,12 @@ export class Book implements StateMachine {
   }
 
   /** Returns the number of the order with this key, among the latest million orders. */
-  orderWith(key: Key): number | undefined {
+  orderWith(key: IdempotencyDigest): number | undefined {
     return this.#keys.find(key);
   }
 
   apply(bytes: Uint8Array, index: number): Uint8Array {
-    return encodeStanding(this.#take(decodeCommand(bytes), index));
+    return encodeRequestState(this.#take(decodeCommand(bytes), index));
   }
 
   snapshot(): () => Uint8Array | undefined {
@@ -81,7 +87,7 @@ export class Book implements StateMachine {
     });
   }
 
-  #take(command: Command, index: number): RequestState {
+  #take(command: OrderBookCommand, index: number): RequestState {
     switch (command.kind) {
       case 'early-intent':
       case 'intent':
@@ -99,7 +105,7 @@ export class Book implements StateMachine {
    * catalog would treat them as already handled. So an id is based on the intent's timestamp (`offset`), or
    * on its log position if the clock stalls or goes back.
    */
-  #addIntent(intent: Extract<Command, { key: Key }>, index: number): RequestState {
+  #addIntent(intent: Extract<OrderBookCommand, { key: IdempotencyDigest }>, index: number): RequestState {
     const number = this.#keys.find(intent.key);
     if (number !== undefined) return { kind: 'accepted', number };
     const known = this.#pending.get(intent.key);
@@ -113,7 +119,9 @@ export class Book implements StateMachine {
     return { kind: 'pending', request };
   }
 
-  #decide(command: Exclude<Command, { key: Key } | { kind: 'released' }>): RequestState {
+  #decide(
+    command: Exclude<OrderBookCommand, { key: IdempotencyDigest } | { kind: 'released' }>,
+  ): RequestState {
     const open = this.#open.get(command.request);
     if (open === undefined) return { kind: 'closed' };
     if (open.isAbandoned) return { kind: 'abandoned' };

@@ -1,18 +1,18 @@
 import { MalformedBytes } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
 import {
-  type Command,
   decodeCommand,
-  decodeStanding,
+  decodeRequestState,
   encodeCommand,
-  encodeStanding,
+  encodeRequestState,
+  type OrderBookCommand,
   type RequestState,
 } from './commands.ts';
 
 const key = '00112233445566778899aabbccddeeff';
 
 // These encodings exist on disks. A format may be added, but none may change.
-const commands: readonly [Command, string][] = [
+const commands: readonly [OrderBookCommand, string][] = [
   [
     { kind: 'early-intent', key, name: 'Tux 🐧', quantity: 300, offset: 1_893_456_000_000_000 },
     `00${key}0854757820f09f90a7ac0280c09ca2e9c2ae03`,
@@ -42,8 +42,8 @@ describe('the wire format', () => {
   });
 
   it.each(standings)('matches the golden encoding of the result %j', (standing, bytes) => {
-    expect(hex(encodeStanding(standing))).toBe(bytes);
-    expect(decodeStanding(Buffer.from(bytes, 'hex'))).toEqual(standing);
+    expect(hex(encodeRequestState(standing))).toBe(bytes);
+    expect(decodeRequestState(Buffer.from(bytes, 'hex'))).toEqual(standing);
   });
 
   it.each(['', '06', '0607', '01', '010700', '028001', '02800102', '0011'])(

@@ -6,26 +6,26 @@ import { ByteReader, ByteWriter, MalformedBytes } from 'holdfast/std';
  */
 
 /** 32 hexadecimal digits: a digest of the client's Idempotency-Key. */
-export type Key = string;
+export type IdempotencyDigest = string;
 
 /** Why the catalog refused the reservation. */
-export type Refusal = 'unknown-product' | 'not-enough-stock';
+export type PurchaseRefusal = 'unknown-product' | 'not-enough-stock';
 
-export type Command =
+export type OrderBookCommand =
   /**
-   * An intent to buy. See `Book` for `offset`. In the legacy format, only the first intent of a log sets the
-   * offset.
+   * An intent to buy. See `OrderBook` for `offset`. In the legacy format, only the first intent of a log sets
+   * the offset.
    */
   | {
       readonly kind: 'intent' | 'early-intent';
-      readonly key: Key;
+      readonly key: IdempotencyDigest;
       readonly name: string;
       readonly quantity: number;
       readonly offset: number;
     }
   /** The outcomes of a request. Only the first one in the log counts. */
   | { readonly kind: 'accepted'; readonly request: number }
-  | { readonly kind: 'refused'; readonly request: number; readonly why: Refusal }
+  | { readonly kind: 'refused'; readonly request: number; readonly why: PurchaseRefusal }
   | { readonly kind: 'abandoned'; readonly request: number }
   /** The catalog has confirmed that it keeps no stock for an abandoned request. */
   | { readonly kind: 'released'; readonly request: number };
@@ -34,7 +34,7 @@ export type Command =
 export type RequestState =
   | { readonly kind: 'pending'; readonly request: number }
   | { readonly kind: 'accepted'; readonly number: number }
-  | { readonly kind: 'refused'; readonly why: Refusal }
+  | { readonly kind: 'refused'; readonly why: PurchaseRefusal }
   | { readonly kind: 'abandoned' }
   /** The request reached its outcome earlier and is no longer tracked. */
   | { readonly kind: 'closed' };
@@ -45,7 +45,7 @@ const refusals = ['unknown-product', 'not-enough-stock'] as const;
 
 const writer = new ByteWriter();
 
-export function encodeCommand(command: Command): Uint8Array {
+export function encodeCommand(command: OrderBookCommand): Uint8Array {
   writer.u8(commandKinds.indexOf(command.kind));
   if ('key' in command) {
     writer.bytes(Buffer.from(command.key, 'hex'));
@@ -60,14 +60,14 @@ export function encodeCommand(command: Command): Uint8Array {
 }
 
 /** Throws `MalformedBytes` on what `encodeCommand` does not write. */
-export function decodeCommand(bytes: Uint8Array): Command {
+export function decodeCommand(bytes: Uint8Array): OrderBookCommand {
   const reader = new ByteReader(bytes);
   const command = readCommand(reader);
   reader.end();
   return command;
 }
 
-function readCommand(reader: ByteReader): Command {
+function readCommand(reader: ByteReader): OrderBookCommand {
   const kind = oneOf(commandKinds, reader.u8());
   if (kind === 'intent' || kind === 'early-intent') {
     const key = readKey(reader);
@@ -77,7 +77,7 @@ function readCommand(reader: ByteReader): Command {
   return kind === 'refused' ? { kind, request, why: oneOf(refusals, reader.u8()) } : { kind, request };
 }
 
-export function encodeStanding(standing: RequestState): Uint8Array {
+export function encodeRequestState(standing: RequestState): Uint8Array {
   writer.u8(standingKinds.indexOf(standing.kind));
   if (standing.kind === 'pending') writer.varint(standing.request);
   if (standing.kind === 'accepted') writer.varint(standing.number);
@@ -85,7 +85,7 @@ export function encodeStanding(standing: RequestState): Uint8Array {
   return writer.take();
 }
 
-export function decodeStanding(bytes: Uint8Array): RequestState {
+export function decodeRequestState(bytes: Uint8Array): RequestState {
   const reader = new ByteReader(bytes);
   const kind = oneOf(standingKinds, reader.u8());
   if (kind === 'pending') return { kind, request: reader.varint() };
@@ -96,7 +96,7 @@ export function decodeStanding(bytes: Uint8Array): RequestState {
 
 export const keyBytes = 16;
 
-export function readKey(reader: ByteReader): Key {
+export function readKey(reader: ByteReader): IdempotencyDigest {
   return Buffer.from(reader.view(keyBytes)).toString('hex');
 }
 

@@ -1,4 +1,4 @@
-import type { Command, Key, Refusal, RequestState } from './commands.ts';
+import type { IdempotencyDigest, OrderBookCommand, PurchaseRefusal, RequestState } from './commands.ts';
 
 /** The inputs of the purchase coordinator. Times are monotonic milliseconds of its host. */
 export type CoordinatorEvent = CoordinatorInput & { readonly nowMs: number };
@@ -12,10 +12,10 @@ export type CoordinatorInput =
       readonly type: 'ordered';
       /** Uniquely identifies the waiting client. */
       readonly ticket: number;
-      readonly key: Key;
+      readonly key: IdempotencyDigest;
       readonly name: string;
       readonly quantity: number;
-      /** The wall-clock time in microseconds, on which the request id is based. See `Book`. */
+      /** The wall-clock time in microseconds, on which the request id is based. See `OrderBook`. */
       readonly offset: number;
       /** The deadline after which the order is abandoned. */
       readonly untilMs: number;
@@ -23,11 +23,11 @@ export type CoordinatorInput =
   /** The client with this ticket has stopped waiting. */
   | { readonly type: 'left'; readonly ticket: number }
   /** The result of a `propose` or `call-catalog` effect. */
-  | { readonly type: 'proposed'; readonly id: number; readonly outcome: Proposal }
+  | { readonly type: 'proposed'; readonly id: number; readonly outcome: ProposalOutcome }
   | { readonly type: 'catalog-responded'; readonly id: number; readonly result: CatalogResult }
   | { readonly type: 'tick' };
 
-export type Proposal =
+export type ProposalOutcome =
   | { readonly kind: 'applied'; readonly standing: RequestState }
   /** The proposal was refused and had no effect. */
   | { readonly kind: 'refused'; readonly why: 'busy' | 'full' }
@@ -37,7 +37,7 @@ export type Proposal =
 /** The catalog's response to a reservation or a release. */
 export type CatalogResult =
   | { readonly kind: 'taken' }
-  | { readonly kind: 'refused'; readonly why: Refusal }
+  | { readonly kind: 'refused'; readonly why: PurchaseRefusal }
   /** The catalog holds no stock for the request and will never reserve any. */
   | { readonly kind: 'released' }
   /** The outcome is unknown: the catalog may have executed the request. */
@@ -48,7 +48,7 @@ export type CoordinatorEffect =
   | {
       readonly type: 'propose';
       readonly id: number;
-      readonly command: Command;
+      readonly command: OrderBookCommand;
       readonly ticket: number | undefined;
     }
   | {
@@ -74,7 +74,7 @@ export type CatalogRequest =
 /** The result that the client receives. All but `elsewhere` are final. */
 export type OrderResult =
   | { readonly kind: 'accepted'; readonly number: number }
-  | { readonly kind: 'refused'; readonly why: Refusal }
+  | { readonly kind: 'refused'; readonly why: PurchaseRefusal }
   /** There is no order and never will be. */
   | { readonly kind: 'failed'; readonly why: 'late' | 'busy' | 'full' }
   /**

@@ -1,6 +1,6 @@
 import { assert } from 'holdfast/std';
 import { limits } from '../limits.ts';
-import { type Key, keyBytes } from './commands.ts';
+import { type IdempotencyDigest, keyBytes } from './commands.ts';
 
 const { pageOrders } = limits;
 
@@ -23,7 +23,7 @@ export class OrderKeys {
   }
 
   /** `number` must be one more than the previous one. */
-  add(key: Key, number: number): void {
+  add(key: IdempotencyDigest, number: number): void {
     const at = number % pageOrders;
     if (at === 0) this.#turnPage();
     this.#pageOf(number).set(Buffer.from(key, 'hex'), at * keyBytes);
@@ -31,7 +31,7 @@ export class OrderKeys {
     this.#put(number);
   }
 
-  find(key: Key): number | undefined {
+  find(key: IdempotencyDigest): number | undefined {
     const bytes = Buffer.from(key, 'hex');
     for (let place = this.#homeOf(bytes, 0); ; place = this.#after(place)) {
       const number = (this.#places[place] as number) - 1;

@@ -1,15 +1,15 @@
 import type { Core } from 'holdfast/std';
 import { limits } from '../limits.ts';
-import type { Book } from './book.ts';
+import type { OrderBook } from './book.ts';
 import { CatalogQueue } from './catalog-queue.ts';
-import type { Command, Key, RequestState } from './commands.ts';
+import type { IdempotencyDigest, OrderBookCommand, RequestState } from './commands.ts';
 import type {
   CatalogRequest,
   CatalogResult,
   CoordinatorEffect,
   CoordinatorEvent,
   OrderResult,
-  Proposal,
+  ProposalOutcome,
 } from './events.ts';
 import { Purchase, type PurchaseStage } from './purchase.ts';
 
@@ -23,10 +23,10 @@ type OrderRequested = Extract<CoordinatorEvent, { type: 'ordered' }>;
  * - The catalog reserves stock only for a committed intent, and releases it only after `abandoned` commits.
  */
 export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEffect> {
-  readonly #book: Book;
+  readonly #book: OrderBook;
   readonly #purchases = new Set<Purchase>();
   /** The purchases that have no outcome yet. */
-  readonly #byKey = new Map<Key, Purchase>();
+  readonly #byKey = new Map<IdempotencyDigest, Purchase>();
   readonly #byTicket = new Map<number, Purchase>();
   /** Requests in flight, to the log and to the catalog. */
   readonly #proposed = new Map<number, Purchase>();
@@ -36,7 +36,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
   #lastId = 0;
   #effects: CoordinatorEffect[] = [];
 
-  constructor(book: Book) {
+  constructor(book: OrderBook) {
     this.#book = book;
   }
 
@@ -148,7 +148,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     }
   }
 
-  #onProposed(id: number, outcome: Proposal, nowMs: number): void {
+  #onProposed(id: number, outcome: ProposalOutcome, nowMs: number): void {
     const purchase = this.#proposed.get(id);
     if (purchase === undefined) return;
     this.#proposed.delete(id);
@@ -225,7 +225,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     return { kind: 'take', request, name, quantity, settledBelow: this.#book.settledBelow };
   }
 
-  #propose(purchase: Purchase, stage: PurchaseStage, command: Command): void {
+  #propose(purchase: Purchase, stage: PurchaseStage, command: OrderBookCommand): void {
     const id = ++this.#lastId;
     purchase.stage = stage;
     purchase.awaited = id;

@@ -1,4 +1,4 @@
-import type { Key } from './commands.ts';
+import type { IdempotencyDigest } from './commands.ts';
 import type { OpenRequest } from './snapshot.ts';
 
 /**
@@ -22,7 +22,7 @@ export type PurchaseStage =
 
 /** The leader's volatile state of a request, in addition to the book. */
 export class Purchase {
-  readonly key: Key;
+  readonly key: IdempotencyDigest;
   readonly name: string;
   readonly quantity: number;
   stage: PurchaseStage;

@@ -1,12 +1,12 @@
 import { ByteReader, ByteWriter, MalformedBytes } from 'holdfast/std';
 import { limits } from '../limits.ts';
-import { type Key, keyBytes, readKey } from './commands.ts';
+import { type IdempotencyDigest, keyBytes, readKey } from './commands.ts';
 import type { OrderList } from './orders.ts';
 
 /** A request that has no outcome yet, or that was abandoned and whose stock is not yet released. */
 export interface OpenRequest {
   readonly request: number;
-  readonly key: Key;
+  readonly key: IdempotencyDigest;
   readonly name: string;
   readonly quantity: number;
   readonly isAbandoned: boolean;
@@ -14,7 +14,7 @@ export interface OpenRequest {
 
 /** The contents of a book at one point in time. */
 export interface BookContents {
-  /** See `Book`; 0 when there was no request yet. */
+  /** See `OrderBook`; 0 when there was no request yet. */
   readonly offset: number;
   readonly lastRequest: number;
   readonly open: readonly OpenRequest[];
@@ -28,7 +28,7 @@ export interface BookContents {
 export interface SnapshotReader {
   began(offset: number, lastRequest: number): void;
   opened(request: OpenRequest): void;
-  ordered(name: string, quantity: number, key: Key | undefined): void;
+  ordered(name: string, quantity: number, key: IdempotencyDigest | undefined): void;
 }
 
 const version = 1;

@@ -1,5 +1,5 @@
 import type { OrderResult } from '../core/events.ts';
-import type { Schedule } from './schedule.ts';
+import type { OrderSimulation } from './schedule.ts';
 
 const patienceMsMax = 10_000;
 const attemptMs = 3_000;
@@ -16,12 +16,12 @@ export class Buyer {
   isWaiting = true;
   /** Whether another buyer used this key later or concurrently, so that the key's order may be theirs. */
   isFollowed = false;
-  readonly #schedule: Schedule;
+  readonly #schedule: OrderSimulation;
   readonly #untilMs: number;
   #attempt = 0;
   #leave: () => void = () => {};
 
-  constructor(schedule: Schedule, key: string, isFirst: boolean) {
+  constructor(schedule: OrderSimulation, key: string, isFirst: boolean) {
     const { prng, simulation } = schedule;
     this.#schedule = schedule;
     this.key = key;

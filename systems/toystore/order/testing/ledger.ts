@@ -3,7 +3,7 @@ import type { CatalogRequest, CatalogResult } from '../core/events.ts';
 type Take = Extract<CatalogRequest, { kind: 'take' }>;
 
 /** A model of the catalog: its stock, and a verdict for each request. */
-export class Ledger {
+export class CatalogModel {
   readonly stock: Map<string, number>;
   readonly #verdicts = new Map<number, CatalogResult & { readonly take?: Take }>();
   #settledBelow = 0;

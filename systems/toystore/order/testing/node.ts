@@ -1,23 +1,23 @@
 import type { Clock } from 'holdfast/host';
-import { Book } from '../core/book.ts';
+import { OrderBook } from '../core/book.ts';
 import type { OrderResult } from '../core/events.ts';
 import { OrderReplica, type PurchaseRequest } from '../order-replica.ts';
 import { MemoryLog } from './log-cluster.ts';
-import { ReplicaWatch } from './replica-watch.ts';
-import type { Schedule } from './schedule.ts';
+import { ReplicaChecker } from './replica-watch.ts';
+import type { OrderSimulation } from './schedule.ts';
 
 /** One incarnation of an order replica in a simulated run. */
-export class Node {
+export class SimulatedReplica {
   readonly id: number;
-  readonly book = new Book();
+  readonly book = new OrderBook();
   readonly log: MemoryLog;
   readonly replica: OrderReplica;
-  readonly #watch: ReplicaWatch;
+  readonly #watch: ReplicaChecker;
   /** Callbacks of the waiting clients, called if this incarnation ends before it responds. */
   readonly #waiting = new Set<() => void>();
   #isAlive = true;
 
-  constructor(schedule: Schedule, id: number, clock: Clock) {
+  constructor(schedule: OrderSimulation, id: number, clock: Clock) {
     this.id = id;
     const { book } = this;
     const { cluster, ledger } = schedule;
@@ -31,7 +31,7 @@ export class Node {
     const onBroken = (problem: string): void => {
       if (this.#isAlive) schedule.broken.push(problem);
     };
-    this.#watch = new ReplicaWatch({ clock, book, log: this.log, onBroken });
+    this.#watch = new ReplicaChecker({ clock, book, log: this.log, onBroken });
     this.replica = new OrderReplica({
       clock,
       book,

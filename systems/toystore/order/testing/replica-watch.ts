@@ -1,31 +1,31 @@
 import type { Clock } from 'holdfast/host';
-import type { Book } from '../core/book.ts';
-import { type Command, decodeCommand, type Key } from '../core/commands.ts';
+import type { OrderBook } from '../core/book.ts';
+import { decodeCommand, type IdempotencyDigest, type OrderBookCommand } from '../core/commands.ts';
 import type { OrderResult } from '../core/events.ts';
 import { digestOf } from '../digest.ts';
 import type { OrderLog, PurchaseRequest } from '../order-replica.ts';
 
 /** A client that is waiting at a replica, as far as that replica can know. */
 interface Waiting {
-  readonly key: Key;
+  readonly key: IdempotencyDigest;
   readonly untilMs: number;
 }
 
-export interface ReplicaWatchOptions {
+export interface ReplicaCheckerOptions {
   readonly clock: Clock;
-  readonly book: Book;
+  readonly book: OrderBook;
   readonly log: OrderLog;
   readonly onBroken: (problem: string) => void;
 }
 
 /** Checks the proposals and responses of one incarnation of an order replica. */
-export class ReplicaWatch {
+export class ReplicaChecker {
   /** The wrapped log that the replica must use. */
   readonly log: OrderLog;
-  readonly #options: ReplicaWatchOptions;
+  readonly #options: ReplicaCheckerOptions;
   readonly #waiting = new Set<Waiting>();
 
-  constructor(options: ReplicaWatchOptions) {
+  constructor(options: ReplicaCheckerOptions) {
     this.#options = options;
     const { log } = options;
     this.log = {
@@ -55,14 +55,14 @@ export class ReplicaWatch {
   }
 
   /** Checks that a reported failure holds regardless of which replica leads later. */
-  #checkAnswer(key: Key, answer: OrderResult): void {
+  #checkAnswer(key: IdempotencyDigest, answer: OrderResult): void {
     if (answer.kind === 'accepted' || answer.kind === 'elsewhere') return;
     const { book, onBroken } = this.#options;
     const isOpen = [...book.open].some((open) => open.key === key && !open.isAbandoned);
     if (isOpen) onBroken(`${key} is told ${answer.kind} before that is committed`);
   }
 
-  #checkCommand(command: Command): void {
+  #checkCommand(command: OrderBookCommand): void {
     if (command.kind !== 'accepted') return;
     const { book, clock, onBroken } = this.#options;
     const request = [...book.open].find(({ request }) => request === command.request);

@@ -2,9 +2,9 @@ import { createSimulation, type Simulation } from 'holdfast/simulator';
 import { must, type Prng } from 'holdfast/std';
 import type { CatalogResult } from '../core/events.ts';
 import { Buyer } from './buyer.ts';
-import { Ledger } from './ledger.ts';
+import { CatalogModel } from './ledger.ts';
 import { LogCluster } from './log-cluster.ts';
-import { Node } from './node.ts';
+import { SimulatedReplica } from './node.ts';
 
 export const initialStock = { Tux: 300, Uno: 200, 'Lego, "large"': 3 };
 
@@ -16,12 +16,12 @@ const settledWithinMs = 60_000;
  * moment. Leaders change and learn of it late, replicas are killed, and the catalog responds late, twice or
  * never.
  */
-export class Schedule {
+export class OrderSimulation {
   readonly simulation: Simulation;
   readonly prng: Prng;
   readonly cluster = new LogCluster();
-  readonly ledger = new Ledger(initialStock);
-  readonly nodes: Node[];
+  readonly ledger = new CatalogModel(initialStock);
+  readonly nodes: SimulatedReplica[];
   readonly buyers: Buyer[] = [];
   /** The invariant violations found. */
   readonly broken: string[] = [];
@@ -89,17 +89,17 @@ export class Schedule {
     });
   }
 
-  #boot(id: number): Node {
+  #boot(id: number): SimulatedReplica {
     const host = this.simulation.host(`order-${id}`);
-    let node: Node | undefined;
+    let node: SimulatedReplica | undefined;
     host.boot(({ clock }) => {
-      node = new Node(this, id, clock);
+      node = new SimulatedReplica(this, id, clock);
       if (this.nodes !== undefined) this.#restart(node);
     });
     return must(node, 'a host runs its program at once');
   }
 
-  #kill(node: Node): void {
+  #kill(node: SimulatedReplica): void {
     if (this.#isCalm || !node.isAlive) return;
     const host = this.simulation.host(`order-${node.id}`);
     node.kill();
@@ -110,7 +110,7 @@ export class Schedule {
   /**
    * Restarts a replica empty. It replays all commands, or loads a snapshot of a replica that keeps running.
    */
-  #restart(node: Node): void {
+  #restart(node: SimulatedReplica): void {
     this.nodes[node.id - 1] = node;
     const { log, book } = this.pick(this.nodes);
     const next = book.snapshot();

@@ -1,11 +1,11 @@
 import { must } from 'holdfast/std';
-import type { Book } from '../core/book.ts';
+import type { OrderBook } from '../core/book.ts';
 import { digestOf } from '../digest.ts';
 import type { Buyer } from './buyer.ts';
-import { initialStock, type Schedule } from './schedule.ts';
+import { initialStock, type OrderSimulation } from './schedule.ts';
 
 /** Returns the violations found at the end of a simulated run. */
-export function problemsOf(schedule: Schedule): string[] {
+export function violationsOf(schedule: OrderSimulation): string[] {
   const book = must(schedule.nodes[0], 'a replica').book;
   return [
     ...schedule.broken,
@@ -16,7 +16,7 @@ export function problemsOf(schedule: Schedule): string[] {
 }
 
 /** Checks that the stock taken equals the stock ordered. */
-function stockProblems({ ledger }: Schedule, { orders }: Book): string[] {
+function stockProblems({ ledger }: OrderSimulation, { orders }: OrderBook): string[] {
   const left = new Map(Object.entries(initialStock));
   for (let number = 0; number < orders.length; number++) {
     const { name, quantity } = must(orders.at(number), `order ${number}`);
@@ -27,7 +27,10 @@ function stockProblems({ ledger }: Schedule, { orders }: Book): string[] {
     .map(([name, quantity]) => `${quantity} of ${name} should be left, not ${ledger.stock.get(name)}`);
 }
 
-function buyerProblems({ key, name, quantity, told, isFirst, isFollowed }: Buyer, book: Book): string[] {
+function buyerProblems(
+  { key, name, quantity, told, isFirst, isFollowed }: Buyer,
+  book: OrderBook,
+): string[] {
   const number = book.orderWith(digestOf(key));
   if (told === undefined) return [];
   if (told.kind !== 'accepted') {
@@ -42,7 +45,7 @@ function buyerProblems({ key, name, quantity, told, isFirst, isFollowed }: Buyer
 }
 
 /** Checks that each key has at most one order and that all replicas have the same book. */
-function bookProblems({ nodes, buyers }: Schedule): string[] {
+function bookProblems({ nodes, buyers }: OrderSimulation): string[] {
   const [first, ...others] = nodes.map(({ book }) => book);
   const orders = must(first, 'a replica').orders.length;
   const keys = new Set(
@@ -55,7 +58,7 @@ function bookProblems({ nodes, buyers }: Schedule): string[] {
   ];
 }
 
-function textOf(book: Book): string {
+function textOf(book: OrderBook): string {
   const next = book.snapshot();
   let text = '';
   for (let part = next(); part !== undefined; part = next()) text += Buffer.from(part).toString('hex');

@@ -1,7 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../../limits.ts';
-import { countPicks, endpoints } from '../../testing/endpoints.ts';
-import { failed, instances, ok, refused, Upstream } from '../../testing/upstream.ts';
+import { countPicks, testEndpoints } from '../../testing/endpoints.ts';
+import {
+  failedOutcome,
+  okOutcome,
+  refusedOutcome,
+  TestUpstream,
+  testInstances,
+} from '../../testing/upstream.ts';
 import type { Endpoint } from '../endpoint.ts';
 import { RingHash } from './ring-hash.ts';
 import { RoundRobin } from './round-robin.ts';
@@ -14,7 +20,7 @@ const five = { a1: 1, a2: 1, a3: 1, a4: 1, a5: 1 };
 
 function known(shares: Readonly<Record<string, number>>): [RingHash, Endpoint[]] {
   const ring = fresh();
-  const candidates = endpoints(shares);
+  const candidates = testEndpoints(shares);
   ring.know(candidates);
   return [ring, candidates];
 }
@@ -51,7 +57,7 @@ describe('ring-hash', () => {
   it('moves few keys when a weight changes', () => {
     const [ring, candidates] = known(five);
     const before = placesOf(ring, candidates);
-    const lighter = endpoints({ ...five, a3: 0.5 });
+    const lighter = testEndpoints({ ...five, a3: 0.5 });
     ring.know(lighter);
     const after = placesOf(ring, lighter);
     const moved = after.filter((id, index) => id !== before[index]);
@@ -63,7 +69,7 @@ describe('ring-hash', () => {
   it('moves keys only to a new, heavier instance, although all relative shares change', () => {
     const [ring, candidates] = known(five);
     const before = placesOf(ring, candidates);
-    const more = [...candidates, ...endpoints({ heavy: 3 })];
+    const more = [...candidates, ...testEndpoints({ heavy: 3 })];
     for (const endpoint of more) endpoint.share = endpoint.instance.weight / 3;
     ring.know(more);
     const after = placesOf(ring, more);
@@ -119,10 +125,10 @@ describe('ring-hash', () => {
 
 describe('an upstream with ring-hash', () => {
   it('routes a key to its original instance again once that is restored', () => {
-    const upstream = new Upstream(instances('a1', 'a2', 'a3'), 'ring-hash');
+    const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3'), 'ring-hash');
     const home = upstream.serve(1, {}, { key: 'k' })[0] as string;
     upstream.serve(60);
-    upstream.serve(20, { [home]: failed }, { key: 'k' });
+    upstream.serve(20, { [home]: failedOutcome }, { key: 'k' });
     expect(upstream.endpoint(home).isEjected).toBe(true);
     const away = new Set(upstream.serve(20, {}, { key: 'k' }));
     expect(away.size).toBe(1);
@@ -135,19 +141,22 @@ describe('an upstream with ring-hash', () => {
   it('always retries a key on the same next instance of the ring', () => {
     const seconds = new Set<string>();
     for (let seed = 1; seed <= 10; seed++) {
-      const upstream = new Upstream(instances('a1', 'a2', 'a3', 'a4'), { balance: 'ring-hash', seed });
+      const upstream = new TestUpstream(testInstances('a1', 'a2', 'a3', 'a4'), {
+        balance: 'ring-hash',
+        seed,
+      });
       upstream.call('x', { key: 'k' });
-      upstream.ends('x', refused);
+      upstream.ends('x', refusedOutcome);
       seconds.add(upstream.at('x') as string);
     }
     expect(seconds.size).toBe(1);
   });
 
   it('queues a call when all instances are at the in-flight limit', () => {
-    const upstream = new Upstream(instances('a1', 'a2'), { balance: 'ring-hash', inFlightMax: 1 });
+    const upstream = new TestUpstream(testInstances('a1', 'a2'), { balance: 'ring-hash', inFlightMax: 1 });
     for (const name of ['x', 'y', 'z']) upstream.call(name, { key: 'k' });
     expect(upstream.take().at(-1)).toBe('queued z');
-    upstream.ends('x', ok);
+    upstream.ends('x', okOutcome);
     expect(upstream.take()).toEqual(['deliver x', `send z to ${upstream.at('x')} attempt 1`]);
   });
 });

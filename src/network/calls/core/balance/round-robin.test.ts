@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { countPicks, endpoints } from '../../testing/endpoints.ts';
-import { instance, target, Upstream } from '../../testing/upstream.ts';
+import { countPicks, testEndpoints } from '../../testing/endpoints.ts';
+import { TestUpstream, targetInLine, testInstance } from '../../testing/upstream.ts';
 import type { Endpoint } from '../endpoint.ts';
 import { RoundRobin } from './round-robin.ts';
 
@@ -10,16 +10,16 @@ function picksOf(balancer: RoundRobin, candidates: readonly Endpoint[], count: n
 
 function among(shares: Readonly<Record<string, number>>, start = 0): [RoundRobin, Endpoint[]] {
   const balancer = new RoundRobin(start);
-  const candidates = endpoints(shares);
+  const candidates = testEndpoints(shares);
   balancer.know(candidates);
   return [balancer, candidates];
 }
 
 describe('round-robin', () => {
   it('cycles through the instances in a fixed order', () => {
-    const upstream = new Upstream(['a1', 'a2', 'a3'].map((id) => instance(id)));
+    const upstream = new TestUpstream(['a1', 'a2', 'a3'].map((id) => testInstance(id)));
     for (let index = 0; index < 9; index++) upstream.call(`x${index}`);
-    const targets = upstream.take().map(target);
+    const targets = upstream.take().map(targetInLine);
     for (const id of ['a1', 'a2', 'a3']) expect(targets.filter((each) => each === id)).toHaveLength(3);
     expect(targets.slice(0, 3)).toEqual(targets.slice(3, 6));
   });
@@ -53,7 +53,7 @@ describe('round-robin', () => {
   it('gives a new instance its normal share, without a catch-up burst', () => {
     const [balancer, candidates] = among({ a1: 1, a2: 1 });
     picksOf(balancer, candidates, 1_000);
-    const all = [...candidates, ...endpoints({ a3: 1 })];
+    const all = [...candidates, ...testEndpoints({ a3: 1 })];
     balancer.know(all);
     const turns = picksOf(balancer, all, 9).split(' ');
     expect(turns.filter((id) => id === 'a3')).toHaveLength(3);
@@ -69,9 +69,9 @@ describe('round-robin', () => {
   });
 
   it('follows a change of weight', () => {
-    const upstream = new Upstream([instance('a1'), instance('a2')]);
+    const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')]);
     upstream.serve(100);
-    upstream.know([instance('a1', 'ready', 1), instance('a2', 'ready', 3)]);
+    upstream.know([testInstance('a1', 'ready', 1), testInstance('a2', 'ready', 3)]);
     const targets = upstream.serve(400);
     expect(targets.filter((id) => id === 'a2').length).toBeGreaterThanOrEqual(298);
     expect(targets.filter((id) => id === 'a2').length).toBeLessThanOrEqual(302);

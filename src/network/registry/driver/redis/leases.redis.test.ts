@@ -6,8 +6,8 @@ import { LeasesCore } from '../../core/leases.ts';
 import type { LeasesEffect, LeasesEvent } from '../../core/leases-events.ts';
 import type { Registered } from '../../instance.ts';
 import { limits } from '../../limits.ts';
-import { instance } from '../../testing/lines.ts';
-import { connectToRedis, host, isolatedRedisAddress, removeKeys } from '../../testing/redis.ts';
+import { testInstance } from '../../testing/lines.ts';
+import { connectToRedis, isolatedRedisAddress, removeKeys, testHost } from '../../testing/redis.ts';
 import type { Change } from '../../watch-frame.ts';
 import { RedisConnection } from './connection.ts';
 import { RedisLeases } from './leases.ts';
@@ -20,7 +20,7 @@ let connection: RedisConnection;
 
 beforeAll(async () => {
   tests = await connectToRedis();
-  connection = await RedisConnection.open({ address, clock: host.clock });
+  connection = await RedisConnection.open({ address, clock: testHost.clock });
 });
 
 afterAll(async () => {
@@ -137,7 +137,7 @@ async function playHistory(seed: number): Promise<void> {
   for (let step = 0; step < 250; step++) {
     const service = pick(['a', 'b']);
     const id = `${service}-${prng.below(10)}`;
-    const what = instance(id, pick(incarnations), {
+    const what = testInstance(id, pick(incarnations), {
       state: pick(['starting', 'ready', 'draining']),
       weight: pick([0, 0.25, 1]),
     });
@@ -174,7 +174,7 @@ describe('leases in Redis', { timeout: 60_000 }, () => {
     const both = new Both();
     await both.pass(0);
     await both.tick();
-    await both.put('a', instance('a-1', 'i1'), 1000, undefined);
+    await both.put('a', testInstance('a-1', 'i1'), 1000, undefined);
     const leases = new RedisLeases({
       prefix: address.prefix,
       settings: {
@@ -215,7 +215,7 @@ describe('leases in Redis', { timeout: 60_000 }, () => {
       nowMs: () => 0,
     });
     const put = (run: string) =>
-      leases.put(connection, run, { service: 'a', instance: instance('a-1', 'i1'), leaseMs: 1000 });
+      leases.put(connection, run, { service: 'a', instance: testInstance('a-1', 'i1'), leaseMs: 1000 });
     expect((await put('run')).word.position).toEqual({ epoch: 'e1', revision: 1 });
     lives.shift();
     expect((await put('run')).word.position).toEqual({ epoch: 'e1', revision: 1 });

@@ -7,14 +7,14 @@ import { limits } from '../../limits.ts';
 import type { PutRequest, RemoveRequest, StoreEvent } from '../../store.ts';
 import type { Change } from '../../watch-frame.ts';
 import type { RedisConnection } from './connection.ts';
-import { keyNames, type ScriptSettings } from './prologue.lua.ts';
+import { redisKeyNames, type ScriptSettings } from './prologue.lua.ts';
 import { type RedisScript, redisScript, runScript } from './script.ts';
-import { type ScriptName, scriptsFor } from './scripts.lua.ts';
+import { leaseScriptsFor, type ScriptName } from './scripts.lua.ts';
 
 type Report = Extract<StoreEvent, { type: 'began' }> | LeasesReport;
 
 /** A script's reply: the store's status, and the outcome of the request. */
-export interface Reply<Outcome> {
+export interface ScriptReply<Outcome> {
   readonly word: StoreStatus;
   readonly held: Held | undefined;
   /** Events in the store since the last call, delivered to the next caller. */
@@ -54,8 +54,8 @@ export class RedisLeases {
 
   constructor(options: LeasesOptions) {
     this.#options = options;
-    this.#keys = keyNames.map((name) => options.prefix + name);
-    const sources = Object.entries(scriptsFor(options.settings)).map(([name, source]) => [
+    this.#keys = redisKeyNames.map((name) => options.prefix + name);
+    const sources = Object.entries(leaseScriptsFor(options.settings)).map(([name, source]) => [
       name,
       redisScript(source),
     ]);
@@ -68,7 +68,11 @@ export class RedisLeases {
     return /^run_id:(\w+)/m.exec(info)?.[1] ?? '';
   }
 
-  async put(connection: RedisConnection, run: string, request: PutRequest): Promise<Reply<PutResult>> {
+  async put(
+    connection: RedisConnection,
+    run: string,
+    request: PutRequest,
+  ): Promise<ScriptReply<PutResult>> {
     const { service, leaseMs, sequence } = request;
     const instance = canonical(request.instance);
     const { id, incarnation } = instance;
@@ -83,12 +87,12 @@ export class RedisLeases {
     connection: RedisConnection,
     run: string,
     { service, id, incarnation }: RemoveRequest,
-  ): Promise<Reply<boolean>> {
+  ): Promise<ScriptReply<boolean>> {
     const reply = await this.#run(connection, run, 'remove', [service, id, incarnation]);
     return { ...reply, outcome: reply.outcome[0] === 1 };
   }
 
-  async tick(connection: RedisConnection, run: string): Promise<Reply<undefined>> {
+  async tick(connection: RedisConnection, run: string): Promise<ScriptReply<undefined>> {
     const reply = await this.#run(connection, run, 'tick', []);
     const [holdChange, silent, total] = z
       .tuple([z.enum(['', 'held', 'released']), z.int(), z.int()])
@@ -100,11 +104,11 @@ export class RedisLeases {
     return { ...reply, reports, outcome: undefined };
   }
 
-  async status(connection: RedisConnection, run: string): Promise<Reply<undefined>> {
+  async status(connection: RedisConnection, run: string): Promise<ScriptReply<undefined>> {
     return { ...(await this.#run(connection, run, 'status', [])), outcome: undefined };
   }
 
-  async load(connection: RedisConnection, run: string): Promise<Reply<LoadedList>> {
+  async load(connection: RedisConnection, run: string): Promise<ScriptReply<LoadedList>> {
     const reply = await this.#run(connection, run, 'load', []);
     const [records, entries] = z.tuple([z.array(z.string()), z.array(streamEntry)]).parse(reply.outcome);
     const instances: Registered[] = [];
@@ -132,7 +136,7 @@ export class RedisLeases {
     run: string,
     name: ScriptName,
     args: readonly string[],
-  ): Promise<Reply<readonly unknown[]>> {
+  ): Promise<ScriptReply<readonly unknown[]>> {
     const { newEpoch, nowMs } = this.#options;
     const requestedMs = nowMs();
     const response = await runScript(connection, this.#scripts[name], this.#keys, [
@@ -144,7 +148,7 @@ export class RedisLeases {
   }
 }
 
-function replyOf(response: z.infer<typeof head>, askedMs: number): Reply<readonly unknown[]> {
+function replyOf(response: z.infer<typeof head>, askedMs: number): ScriptReply<readonly unknown[]> {
   const [epoch, revision, warming, stalledMs, began, silent, total, remainingMs, ...outcome] = response;
   const reports: Report[] = [];
   if (began === 1) reports.push({ type: 'began', epoch });
@@ -157,7 +161,7 @@ function replyOf(response: z.infer<typeof head>, askedMs: number): Reply<readonl
   };
 }
 
-function decision({ word, outcome }: Reply<readonly unknown[]>, leaseMs: number): PutDecision {
+function decision({ word, outcome }: ScriptReply<readonly unknown[]>, leaseMs: number): PutDecision {
   const result = z.enum(['listed', 'fenced', 'full']).parse(outcome[0]);
   if (result === 'listed') return { result, revision: word.position.revision, leaseMs };
   const more = text.parse(outcome[1]);

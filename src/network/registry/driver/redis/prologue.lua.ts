@@ -1,7 +1,7 @@
 import { limits } from '../../limits.ts';
 
 /** The order in which every script gets its keys. */
-export const keyNames = [
+export const redisKeyNames = [
   'state',
   'instances',
   'leases',
@@ -44,7 +44,7 @@ local now = time[1] * 1000 + math.floor(time[2] / 1000)`;
  * changes, so revisions start again under the new epoch ARGV[2] and the remaining leases are kept. If keys
  * are missing (flushed or evicted), the whole state is reset.
  */
-export function prologue({ warmingMs, historyMax, clock }: ScriptSettings): string {
+export function scriptPrologue({ warmingMs, historyMax, clock }: ScriptSettings): string {
   return `
 local state, instances, leases, renewals, sequences, fences, changes = unpack(KEYS)
 ${clock}

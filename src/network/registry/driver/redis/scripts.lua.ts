@@ -1,5 +1,5 @@
 import { limits } from '../../limits.ts';
-import { prologue, type ScriptSettings } from './prologue.lua.ts';
+import { type ScriptSettings, scriptPrologue } from './prologue.lua.ts';
 
 /**
  * Extends the warm-up while instances register again late, as LeasesCore does. State written by an earlier
@@ -126,8 +126,8 @@ return word(redis.call('HGETALL', instances),
 export type ScriptName = 'put' | 'remove' | 'tick' | 'status' | 'load';
 
 /** The store's scripts, each self-contained. */
-export function scriptsFor(settings: ScriptSettings): Readonly<Record<ScriptName, string>> {
-  const opening = prologue(settings);
+export function leaseScriptsFor(settings: ScriptSettings): Readonly<Record<ScriptName, string>> {
+  const opening = scriptPrologue(settings);
   return {
     put: opening + put(settings),
     remove: opening + remove,

@@ -19,12 +19,12 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
-import { bin, repository, run } from '../podman.ts';
+import { holdfastBin, repositoryRoot, runProgram } from '../podman.ts';
 
 const files = 'package.json holdfast.config.ts compose.yaml Dockerfile deploy src systems templates';
 const docker = '#!/bin/sh\n[ "$1" = compose ] || exit 125\nshift\nexec docker-compose "$@"\n';
 
-export class Bridge {
+export class FakeDockerHost {
   readonly #folder = fs.mkdtempSync(join(tmpdir(), 'holdfast-bridge-'));
   readonly #stopped = new AbortController();
   #engine: ChildProcess | undefined;
@@ -37,8 +37,8 @@ export class Bridge {
     DOCKER_CONFIG: this.#folder,
   };
 
-  static async start(): Promise<Bridge> {
-    const bridge = new Bridge();
+  static async start(): Promise<FakeDockerHost> {
+    const bridge = new FakeDockerHost();
     await bridge.#start();
     return bridge;
   }
@@ -46,8 +46,8 @@ export class Bridge {
   async #start(): Promise<void> {
     for (const name of ['bin', 'holdfast']) fs.mkdirSync(join(this.#folder, name));
     fs.writeFileSync(join(this.#folder, 'bin/docker'), docker, { mode: 0o755 });
-    await run('cp', ['-r', ...files.split(' '), this.project], { cwd: repository });
-    fs.symlinkSync(join(repository, 'node_modules'), join(this.project, 'node_modules'));
+    await runProgram('cp', ['-r', ...files.split(' '), this.project], { cwd: repositoryRoot });
+    fs.symlinkSync(join(repositoryRoot, 'node_modules'), join(this.project, 'node_modules'));
     // The engine is the first process of its namespaces, so nothing outlives it. It ends with its stdin.
     const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
     const main = [process.execPath, join(import.meta.dirname, 'main.ts'), this.#folder];
@@ -62,13 +62,13 @@ export class Bridge {
   /** Runs `docker compose`, and resolves to its standard output. */
   async compose(args: readonly string[], input = ''): Promise<string> {
     const all = ['compose', '--progress=quiet', ...args];
-    return String(await run('docker', all, { cwd: this.project, env: this.env, input }));
+    return String(await runProgram('docker', all, { cwd: this.project, env: this.env, input }));
   }
 
   /** Runs `holdfast` on the host, and resolves to its standard output. */
   async holdfast(args: readonly string[]): Promise<string> {
-    const own = bin.replace(repository, `${this.project}/`);
-    return String(await run(process.execPath, [own, ...args], { cwd: this.project, env: this.env }));
+    const own = holdfastBin.replace(repositoryRoot, `${this.project}/`);
+    return String(await runProgram(process.execPath, [own, ...args], { cwd: this.project, env: this.env }));
   }
 
   /** Resolves to a free `host:port` of this machine that leads to a published port. */

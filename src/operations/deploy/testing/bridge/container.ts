@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Image, Mount } from './images.ts';
-import type { Network } from './network.ts';
-import { type Child, exitOf, Sandbox } from './sandbox.ts';
+import type { BridgeNetwork } from './network.ts';
+import { exitCodeOf, Sandbox, type SandboxProcess } from './sandbox.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the bodies of Docker's API, of which few fields are read
-export type Body = any;
+export type DockerApiBody = any;
 
 /** An error response of the API. */
-export const refusal = (status: number, message: string): Error =>
+export const dockerApiError = (status: number, message: string): Error =>
   Object.assign(new Error(message), { status });
 
 /** Docker's multiplexed stream: 1 is standard output, 2 is standard error. */
@@ -22,7 +22,7 @@ function frame(stream: number, data: Buffer): Buffer {
 }
 
 /** Connects a process to a client's hijacked connection, which the caller ends. */
-export function attach(child: Child, socket: Duplex): void {
+export function attachToSocket(child: SandboxProcess, socket: Duplex): void {
   socket.pipe(child.stdin.on('error', () => {}));
   for (const [index, output] of [child.stdout, child.stderr].entries()) {
     output.on('data', (data) => socket.destroyed || socket.write(frame(index + 1, data)) || output.pause());
@@ -32,7 +32,7 @@ export function attach(child: Child, socket: Duplex): void {
 
 export interface ContainerEnvironment {
   readonly folder: string;
-  readonly network: Network;
+  readonly network: BridgeNetwork;
   readonly image: Image;
   readonly mounts: readonly Mount[];
 }
@@ -41,7 +41,7 @@ export interface ContainerEnvironment {
 export class Container extends EventEmitter {
   readonly id = randomBytes(32).toString('hex');
   readonly created = new Date();
-  readonly config: Body;
+  readonly config: DockerApiBody;
   readonly log: Buffer[] = [];
   readonly #around: ContainerEnvironment;
   name: string;
@@ -57,7 +57,7 @@ export class Container extends EventEmitter {
   #backoffMs = 0;
   #restart: NodeJS.Timeout | undefined;
 
-  constructor(name: string, config: Body, around: ContainerEnvironment) {
+  constructor(name: string, config: DockerApiBody, around: ContainerEnvironment) {
     super();
     this.name = name;
     this.config = config;
@@ -69,7 +69,8 @@ export class Container extends EventEmitter {
   }
 
   async start(): Promise<void> {
-    if (this.state === 'paused') throw refusal(409, 'cannot start a paused container, try unpause instead');
+    if (this.state === 'paused')
+      throw dockerApiError(409, 'cannot start a paused container, try unpause instead');
     if (this.isRunning) return;
     this.#isStoppedByUser = false;
     await this.#run();
@@ -83,7 +84,7 @@ export class Container extends EventEmitter {
 
   /** The restart policy does not apply to a container that a user has signalled. */
   async kill(signal: string, waits = signal === 'SIGKILL'): Promise<void> {
-    if (!this.isRunning) throw refusal(409, `container ${this.id} is not running`);
+    if (!this.isRunning) throw dockerApiError(409, `container ${this.id} is not running`);
     this.#isStoppedByUser = true;
     if (this.state === 'restarting') {
       clearTimeout(this.#restart);
@@ -104,24 +105,24 @@ export class Container extends EventEmitter {
   }
 
   unpause(): void {
-    if (this.state !== 'paused') throw refusal(409, `Container ${this.id} is not paused`);
+    if (this.state !== 'paused') throw dockerApiError(409, `Container ${this.id} is not paused`);
     this.#sandbox?.signal('SIGCONT', 'all');
     this.state = 'running';
   }
 
-  exec(command: readonly string[], env?: readonly string[]): Child {
+  exec(command: readonly string[], env?: readonly string[]): SandboxProcess {
     return this.#running().exec(command, env);
   }
 
   #running(): Sandbox {
     if (this.state === 'running' && this.#sandbox !== undefined) return this.#sandbox;
-    throw refusal(409, `Container ${this.id} is ${this.state}`);
+    throw dockerApiError(409, `Container ${this.id} is ${this.state}`);
   }
 
   async #run(): Promise<void> {
     const { folder, network, image, mounts } = this.#around;
     const { HostConfig: host, NetworkingConfig, User, Env, Entrypoint, Cmd, WorkingDir } = this.config;
-    const [endpoint] = Object.values<Body>(NetworkingConfig?.EndpointsConfig ?? {});
+    const [endpoint] = Object.values<DockerApiBody>(NetworkingConfig?.EndpointsConfig ?? {});
     const link =
       host.NetworkMode === 'none' ? undefined : network.join([this.name, ...(endpoint?.Aliases ?? [])]);
     const uid = Number.parseInt((User || image.user).replace('root', '0'), 10);
@@ -143,18 +144,18 @@ export class Container extends EventEmitter {
     this.#sandbox = sandbox;
     this.state = 'running';
     this.address = link?.address ?? '';
-    const ports = Object.entries<Body>(host.PortBindings ?? {}).map(([port, [{ HostPort }]]) =>
+    const ports = Object.entries<DockerApiBody>(host.PortBindings ?? {}).map(([port, [{ HostPort }]]) =>
       network.publish(join(folder, `${HostPort}.sock`), this.address, Number.parseInt(port, 10)),
     );
     const { child } = sandbox;
-    if (this.attached !== undefined) attach(child, this.attached);
+    if (this.attached !== undefined) attachToSocket(child, this.attached);
     else {
       child.stdin.end();
       child.stdout.on('data', (data) => this.log.push(frame(1, data)));
       child.stderr.on('data', (data) => this.log.push(frame(2, data)));
     }
     const startMs = performance.now();
-    void exitOf(child).then(async (code) => {
+    void exitCodeOf(child).then(async (code) => {
       for (const close of ports) close();
       if (link !== undefined) await network.leave(link.address);
       this.#exited(code, performance.now() - startMs);
@@ -197,7 +198,7 @@ export class Container extends EventEmitter {
       if (this.state === 'paused') continue;
       const limit = ['timeout', '-sKILL', String((Timeout || 30e9) / 1e9)];
       const probe = sandbox.exec([...limit, ...(kind === 'CMD-SHELL' ? ['sh', '-c'] : []), ...test]);
-      const code = await exitOf(probe);
+      const code = await exitCodeOf(probe);
       if (this.#sandbox !== sandbox || this.state !== 'running') continue;
       if (code === 0) [this.health, failures] = ['healthy', 0];
       else if (this.health === 'starting' && performance.now() < graceEndMs) continue;

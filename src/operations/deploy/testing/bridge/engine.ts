@@ -3,16 +3,16 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { attach, type Body, Container, refusal } from './container.ts';
+import { attachToSocket, Container, type DockerApiBody, dockerApiError } from './container.ts';
 import { type Image, imageOf, type Mount } from './images.ts';
-import { Network } from './network.ts';
-import { exitOf } from './sandbox.ts';
+import { BridgeNetwork } from './network.ts';
+import { exitCodeOf } from './sandbox.ts';
 
 export interface ApiRequest {
   /** The part of the path in place of `*`. */
   readonly id: string;
   readonly query: Readonly<Record<string, string>>;
-  readonly body: Body;
+  readonly body: DockerApiBody;
   /** The connection, if the client has hijacked it. */
   readonly socket: Duplex;
 }
@@ -20,18 +20,18 @@ export interface ApiRequest {
 type Routes = Record<string, (request: ApiRequest) => unknown>;
 
 const [folder = ''] = process.argv.slice(2);
-const network = new Network();
+const network = new BridgeNetwork();
 const containers = new Map<string, Container>();
 const [networks, volumes, execs] = [
-  new Map<string, Body>(),
-  new Map<string, Body>(),
-  new Map<string, Body>(),
+  new Map<string, DockerApiBody>(),
+  new Map<string, DockerApiBody>(),
+  new Map<string, DockerApiBody>(),
 ];
-const mountsOf = new WeakMap<Container, Body[]>();
+const mountsOf = new WeakMap<Container, DockerApiBody[]>();
 const pathOf = (volume: string): string => join(folder, 'volumes', volume);
 
 function found<Value>(value: Value | undefined, what: string): Value {
-  if (value === undefined) throw refusal(404, `No such ${what}`);
+  if (value === undefined) throw dockerApiError(404, `No such ${what}`);
   return value;
 }
 
@@ -39,7 +39,7 @@ const named = (id: string) => [...containers.values()].find((each) => each.id ==
 const container = (id: string): Container => found(named(id), `container: ${id}`);
 const image = (name: string): Image => found(imageOf(name, join(folder, 'holdfast')), `image: ${name}`);
 
-function filtered(all: Iterable<Body>, { filters = '{}' }: ApiRequest['query']): Body[] {
+function filtered(all: Iterable<DockerApiBody>, { filters = '{}' }: ApiRequest['query']): DockerApiBody[] {
   const { label = {}, name } = JSON.parse(filters);
   return [...all].filter(({ Labels, Name }) => {
     const labels = Object.entries(Labels ?? {}).flatMap(([key, value]) => [key, `${key}=${value}`]);
@@ -48,13 +48,14 @@ function filtered(all: Iterable<Body>, { filters = '{}' }: ApiRequest['query']):
 }
 
 function create({ query: { name = '' }, body }: ApiRequest): object {
-  if (named(name) !== undefined) throw refusal(409, `The container name "/${name}" is already in use`);
+  if (named(name) !== undefined)
+    throw dockerApiError(409, `The container name "/${name}" is already in use`);
   const from = image(body.Image);
   const binds = (body.HostConfig.Binds ?? []).map((bind: string) => {
     const [Source, Target, mode = ''] = bind.split(':');
     return { Source, Target, ReadOnly: mode.split(',').includes('ro') };
   });
-  const all: Body[] = [...binds, ...(body.HostConfig.Mounts ?? [])];
+  const all: DockerApiBody[] = [...binds, ...(body.HostConfig.Mounts ?? [])];
   if (!all.some(({ Target }) => Target === from.volume))
     all.push({ Source: randomUUID(), Target: from.volume });
   const mounts = all.map(({ Source, Target, ReadOnly, VolumeOptions }): Mount => {
@@ -84,7 +85,7 @@ function create({ query: { name = '' }, body }: ApiRequest): object {
 
 /** The fields that a container's summary and its details have in common. */
 function describe(each: Container): object {
-  const endpoints = Object.entries<Body>(each.config.NetworkingConfig?.EndpointsConfig ?? {});
+  const endpoints = Object.entries<DockerApiBody>(each.config.NetworkingConfig?.EndpointsConfig ?? {});
   const Networks = Object.fromEntries(
     endpoints.map(([name, given]) => [name, { ...given, NetworkID: name, IPAddress: each.address }]),
   );
@@ -121,7 +122,7 @@ function details(each: Container): object {
 const seconds = (text: string | undefined) => (text === undefined ? undefined : Number(text));
 
 /** The part of Docker Engine's API that Compose uses. */
-export const routes: Routes = {
+export const dockerApiRoutes: Routes = {
   'HEAD /_ping': () => {},
   'GET /version': () => ({ Version: '28.0.0', ApiVersion: '1.48', Os: 'linux' }),
   'GET /info': () => ({ OSType: 'linux' }),
@@ -137,7 +138,7 @@ export const routes: Routes = {
   'POST /volumes/create': ({ body }) => volumes.set(body.Name, body).get(body.Name),
   'DELETE /volumes/*': ({ id }) => {
     if ([...containers.values()].some((each) => mountsOf.get(each)?.some(({ Name }) => Name === id)))
-      throw refusal(409, `remove ${id}: volume is in use`);
+      throw dockerApiError(409, `remove ${id}: volume is in use`);
     if (volumes.delete(id)) fs.rmSync(pathOf(id), { recursive: true, force: true });
   },
 
@@ -170,7 +171,7 @@ export const routes: Routes = {
 
   'POST /containers/*/exec': ({ id, body }) => {
     const { state } = container(id);
-    if (state !== 'running') throw refusal(409, `Container ${id} is ${state}`);
+    if (state !== 'running') throw dockerApiError(409, `Container ${id} is ${state}`);
     const Id = randomUUID();
     execs.set(Id, { start: () => container(id).exec(body.Cmd, body.Env ?? []) });
     return { Id };
@@ -178,8 +179,8 @@ export const routes: Routes = {
   'POST /exec/*/start': async ({ id, socket }) => {
     const exec = found(execs.get(id), `exec instance: ${id}`);
     const child = exec.start();
-    attach(child, socket);
-    exec.ExitCode = await exitOf(child);
+    attachToSocket(child, socket);
+    exec.ExitCode = await exitCodeOf(child);
     socket.end();
   },
   'GET /exec/*/json': ({ id }) => ({ ExitCode: execs.get(id)?.ExitCode }),

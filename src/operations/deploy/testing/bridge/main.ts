@@ -5,11 +5,11 @@ import { createServer, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { refusal } from './container.ts';
-import { routes } from './engine.ts';
+import { dockerApiError } from './container.ts';
+import { dockerApiRoutes } from './engine.ts';
 
 const [folder = ''] = process.argv.slice(2);
-const patterns = Object.entries(routes).map(([route, handle]) => {
+const patterns = Object.entries(dockerApiRoutes).map(([route, handle]) => {
   return { pattern: new RegExp(`^${route.replace('*', '(.+)')}$`), handle };
 });
 
@@ -21,7 +21,7 @@ async function dispatch(request: IncomingMessage, socket: Duplex): Promise<unkno
     const [match, id = ''] = pattern.exec(line) ?? [];
     if (match !== undefined) return handle({ id, query: Object.fromEntries(searchParams), body, socket });
   }
-  throw refusal(501, `The stand-in for Docker Engine does not implement ${line}.`);
+  throw dockerApiError(501, `The stand-in for Docker Engine does not implement ${line}.`);
 }
 
 const server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, async (request, response) => {

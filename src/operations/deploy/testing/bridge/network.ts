@@ -3,20 +3,20 @@ import { createSocket } from 'node:dgram';
 import { connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
 
-export const gateway = '172.18.0.1';
+export const bridgeGatewayAddress = '172.18.0.1';
 
 /** A bridge with Docker's addressing: the lowest free address, and DNS for running containers only. */
-export class Network {
+export class BridgeNetwork {
   /** The names of the container at each address in use. */
   readonly #names = new Map<string, readonly string[]>();
 
   constructor() {
     const input = `link set lo up
       link add br0 address 02:42:ac:12:00:01 type bridge
-      address add ${gateway}/24 dev br0
+      address add ${bridgeGatewayAddress}/24 dev br0
       link set br0 up`;
     execFileSync('ip', ['-batch', '-'], { input });
-    const dns = createSocket('udp4').bind(53, gateway);
+    const dns = createSocket('udp4').bind(53, bridgeGatewayAddress);
     dns.on('message', (query, { port, address }) =>
       dns.send(this.#respond(query), port, address, () => {}),
     );
@@ -33,7 +33,7 @@ export class Network {
       nsenter -t 1 -n ip link set v${address} master br0 up
       ip address add ${address}/24 dev eth0
       ip link set eth0 up
-      ip route add default via ${gateway}`;
+      ip route add default via ${bridgeGatewayAddress}`;
     return { address, script };
   }
 

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
 import type { Image, Mount } from './images.ts';
-import { gateway } from './network.ts';
+import { bridgeGatewayAddress } from './network.ts';
 
 export interface SandboxSpec {
   readonly hostname: string;
@@ -21,12 +21,12 @@ export interface SandboxSpec {
   readonly networkScript: string;
 }
 
-export type Child = ChildProcessWithoutNullStreams;
+export type SandboxProcess = ChildProcessWithoutNullStreams;
 
 const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 
 /** Resolves to the exit code as Docker reports it, once all output is read. */
-export async function exitOf(child: Child): Promise<number> {
+export async function exitCodeOf(child: SandboxProcess): Promise<number> {
   const [code, signal] = (await once(child, 'close')) as [number | null, NodeJS.Signals];
   return code ?? 128 + constants.signals[signal];
 }
@@ -34,7 +34,7 @@ export async function exitOf(child: Child): Promise<number> {
 /** One run of a container: a command in its own namespaces, on a read-only root. */
 export class Sandbox {
   readonly #spec: SandboxSpec;
-  readonly child: Child;
+  readonly child: SandboxProcess;
   /** Resolves when the namespaces are set up, or have failed to be. */
   readonly started: Promise<unknown>;
 
@@ -54,13 +54,13 @@ export class Sandbox {
     this.child = spawn('unshare', args, {
       stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
       detached: true,
-    }) as Child;
+    }) as SandboxProcess;
     this.started = once(this.child.stdio[3] as Readable, 'readable').then(() =>
       this.child.stdio[3]?.destroy(),
     );
   }
 
-  exec(command: readonly string[], env: readonly string[] = []): Child {
+  exec(command: readonly string[], env: readonly string[] = []): SandboxProcess {
     const namespaces = ['--mount', '--net', '--pid', '--uts', '--ipc', '--root', '--wd'];
     const args = [`--target=${this.#first()}`, ...namespaces, ...this.#asUser(command, env)];
     return spawn('nsenter', args, { detached: true });
@@ -128,7 +128,7 @@ function rootScript({ root, hostname, account, mounts, tmpfs }: SandboxSpec): st
     printf '%s:x:%s:%s::/:/bin/sh\\n' root 0 0 ${account.name} ${account.uid} ${account.uid} > etc/passwd
     echo '127.0.0.1 localhost' > etc/hosts
     echo 'hosts: files dns' > etc/nsswitch.conf
-    printf 'nameserver ${gateway}\\noptions ndots:0\\n' > etc/resolv.conf
+    printf 'nameserver ${bridgeGatewayAddress}\\noptions ndots:0\\n' > etc/resolv.conf
     hostname ${hostname}
     mount -t proc proc proc
     ${['/dev/shm', ...tmpfs].map((path) => `mount --mkdir -t tmpfs tmp ${quote(`.${path}`)}`).join('\n')}

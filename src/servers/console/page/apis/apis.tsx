@@ -1,9 +1,9 @@
 import type { ServiceContract } from '../../contracts.ts';
 import { servicesReportingMetric } from '../../core/services.ts';
-import { useCell } from '../live/cell.ts';
-import { now } from '../live/past.ts';
-import { usePolled } from '../live/use-response.ts';
-import { count, duration } from '../parts/format.ts';
+import { useObservable } from '../live/cell.ts';
+import { liveSnapshot } from '../live/past.ts';
+import { usePolledResponse } from '../live/use-response.ts';
+import { formatCount, formatDuration } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Table } from '../parts/table.tsx';
 import { SendRequest } from './send-request.tsx';
@@ -12,9 +12,9 @@ import { SendRequest } from './send-request.tsx';
 export const apiMetrics = ['api.', 'events.'];
 
 /** Each service's operations, the lag of its events, and its dead letters. */
-export function Apis() {
+export function ApisScreen() {
   const services = servicesReportingMetric(
-    Object.values(useCell(now)?.tables.instances ?? {}),
+    Object.values(useObservable(liveSnapshot)?.tables.instances ?? {}),
     ...apiMetrics,
   );
   return (
@@ -29,12 +29,16 @@ export function Apis() {
 }
 
 function Contract({ service }: { readonly service: string }) {
-  const { data, trouble } = usePolled<ServiceContract>(`/api/contracts/${service}`);
+  const { data, trouble } = usePolledResponse<ServiceContract>(`/api/contracts/${service}`);
   if (data === undefined)
     return trouble === undefined ? null : <EmptyState title={`${service}: ${trouble}`} />;
   const { operations = [], events: { log, consumers = [] } = {} } = data;
   const readers =
-    log?.subscribers.map(({ consumer, lag, lagMs }) => [consumer, count(lag), duration(lagMs)]) ?? [];
+    log?.subscribers.map(({ consumer, lag, lagMs }) => [
+      consumer,
+      formatCount(lag),
+      formatDuration(lagMs),
+    ]) ?? [];
   return (
     <>
       <Listing
@@ -53,7 +57,7 @@ function Contract({ service }: { readonly service: string }) {
       <SendRequest service={service} operations={operations} />
       {log !== undefined && (
         <Listing
-          title={`${service}: events (${log.names.join(', ')}), ${count(log.head)} published`}
+          title={`${service}: events (${log.names.join(', ')}), ${formatCount(log.head)} published`}
           columns={['Consumer', 'Backlog', 'Lag']}
           rows={readers.length > 0 ? readers : [['no consumer', '–', '–']]}
         />
@@ -64,7 +68,7 @@ function Contract({ service }: { readonly service: string }) {
         rows={consumers.map((each) => [
           each.name,
           each.source,
-          ...[each.retrying, each.waiting, each.dead].map((n) => count(n)),
+          ...[each.retrying, each.waiting, each.dead].map((n) => formatCount(n)),
         ])}
       />
       <Listing
@@ -76,7 +80,7 @@ function Contract({ service }: { readonly service: string }) {
             consumer,
             name,
             key,
-            count(attempts),
+            formatCount(attempts),
             error,
           ]),
         )}

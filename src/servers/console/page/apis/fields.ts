@@ -1,7 +1,7 @@
 import type { JsonSchema } from '../../../../application/api/schemas/index.ts';
 
 /** A field of the form for an operation's input. */
-export interface Field {
+export interface InputFormField {
   /** Undefined for the one field of an input that is not a plain object. */
   readonly name: string | undefined;
   readonly isRequired: boolean;
@@ -13,10 +13,10 @@ export interface Field {
   readonly hint: string | undefined;
 }
 
-export function fieldsOf(input: JsonSchema | undefined): Field[] {
+export function formFieldsOf(input: JsonSchema | undefined): InputFormField[] {
   if (input === undefined) return [];
   const resolve = (schema: JsonSchema): JsonSchema => input.$defs?.[schema.$ref?.slice(8) ?? ''] ?? schema;
-  const fieldOf = (name: string | undefined, schema: JsonSchema, isRequired: boolean): Field => {
+  const fieldOf = (name: string | undefined, schema: JsonSchema, isRequired: boolean): InputFormField => {
     const type = typeof schema.type === 'string' ? schema.type : 'JSON';
     const values = type === 'boolean' ? [true, false] : schema.enum;
     const choices = values?.map((each) => (type === 'string' ? String(each) : JSON.stringify(each)));
@@ -31,7 +31,7 @@ export function fieldsOf(input: JsonSchema | undefined): Field[] {
 }
 
 /** Builds the input from the text of each field. Throws if a field is not JSON. */
-export function inputOf(fields: readonly Field[], texts: readonly string[]): unknown {
+export function inputFromForm(fields: readonly InputFormField[], texts: readonly string[]): unknown {
   const entries = fields.map(({ name, type, isRequired }, index) => {
     const text = texts[index] ?? '';
     if (type === 'string') return [name, text === '' && !isRequired ? undefined : text];
@@ -47,7 +47,7 @@ export function inputOf(fields: readonly Field[], texts: readonly string[]): unk
 }
 
 /** Reads lines of `name: value`. */
-export function headersOf(text: string): Record<string, string> {
+export function parseHeaderLines(text: string): Record<string, string> {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   return Object.fromEntries(
     lines.map((line) => {

@@ -1,9 +1,9 @@
 import { useState } from 'react';
 import type { OperationSummary } from '../../../../application/api/index.ts';
 import type { FormRequest, FormResponse } from '../../sending.ts';
-import { request } from '../live/request.ts';
+import { requestConsole } from '../live/request.ts';
 import { Link } from '../parts/link.tsx';
-import { type Field, fieldsOf, headersOf, inputOf } from './fields.ts';
+import { formFieldsOf, type InputFormField, inputFromForm, parseHeaderLines } from './fields.ts';
 
 interface SendRequestProps {
   readonly service: string;
@@ -36,14 +36,14 @@ export function SendRequest({ service, operations }: SendRequestProps) {
 
 function Form({ service, operation }: { readonly service: string; readonly operation: OperationSummary }) {
   const [outcome, setOutcome] = useState<FormResponse | Error | 'sending'>();
-  const fields = fieldsOf(operation.request?.input);
+  const fields = formFieldsOf(operation.request?.input);
   const send = async (data: FormData): Promise<FormResponse> => {
     const body: FormRequest = {
-      input: inputOf(fields, data.getAll('field').map(String)),
+      input: inputFromForm(fields, data.getAll('field').map(String)),
       user: String(data.get('user') ?? ''),
-      headers: headersOf(String(data.get('headers'))),
+      headers: parseHeaderLines(String(data.get('headers'))),
     };
-    return request(`/api/contracts/${service}/${operation.name}`, body);
+    return requestConsole(`/api/contracts/${service}/${operation.name}`, body);
   };
   return (
     <>
@@ -79,7 +79,7 @@ function Form({ service, operation }: { readonly service: string; readonly opera
   );
 }
 
-function Control({ name = 'input', isRequired, type, choices, hint }: Field) {
+function Control({ name = 'input', isRequired, type, choices, hint }: InputFormField) {
   const Text = /string|number|integer/.test(type) ? 'input' : 'textarea';
   return (
     // biome-ignore lint/a11y/noLabelWithoutControl: either branch is a control.

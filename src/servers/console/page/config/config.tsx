@@ -1,8 +1,8 @@
 import { servicesOf } from '../../core/services.ts';
 import type { EffectiveConfig } from '../../effective.ts';
-import { useCell } from '../live/cell.ts';
+import { useObservable } from '../live/cell.ts';
 import { displayedTimeMs, useShownInstances } from '../live/past.ts';
-import { usePolled } from '../live/use-response.ts';
+import { usePolledResponse } from '../live/use-response.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { useQuery, withParameter } from '../place.ts';
@@ -10,11 +10,11 @@ import { GatewayRoutes } from './gateway-routes.tsx';
 import { SettingTables } from './setting-tables.tsx';
 
 /** Shows a service's effective settings, which of them differ from the defaults, and rejected changes. */
-export function Config() {
+export function ConfigScreen() {
   const services = servicesOf(useShownInstances());
   const given = useQuery().get('service');
   const chosen = given ?? (services.includes('gateway') ? 'gateway' : services[0]);
-  const isPast = useCell(displayedTimeMs) !== undefined;
+  const isPast = useObservable(displayedTimeMs) !== undefined;
   return (
     <>
       <Heading title="Config">
@@ -47,7 +47,9 @@ export function Config() {
 }
 
 function ServiceConfig({ service }: { readonly service: string }) {
-  const { data, trouble } = usePolled<EffectiveConfig>(`/api/config/${encodeURIComponent(service)}`);
+  const { data, trouble } = usePolledResponse<EffectiveConfig>(
+    `/api/config/${encodeURIComponent(service)}`,
+  );
   if (data === undefined) return <EmptyState title={trouble ?? `Loading the settings of ${service}.`} />;
   return (
     <div className="config">

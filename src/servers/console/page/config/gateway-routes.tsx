@@ -1,5 +1,5 @@
 import type { GatewayState, RouteState } from '../../../gateway/state.ts';
-import { clock, duration } from '../parts/format.ts';
+import { formatDuration, formatTimeOfDay } from '../parts/format.ts';
 import { Table } from '../parts/table.tsx';
 import { type DiffLine, lineDiff } from './line-diff.ts';
 
@@ -23,7 +23,7 @@ export function GatewayRoutes({ state: { routes, file } }: { readonly state: Gat
         <p className="scope">
           <span>
             All of <code>{file.file}</code> is active
-            {file.sinceMs !== null && `, since ${clock(file.sinceMs)}`}.
+            {file.sinceMs !== null && `, since ${formatTimeOfDay(file.sinceMs)}`}.
           </span>
         </p>
       ) : (
@@ -39,8 +39,8 @@ export function GatewayRoutes({ state: { routes, file } }: { readonly state: Gat
               <td>{route.auth === 'none' ? '–' : route.auth}</td>
               <td>{rateText(route.rateLimit)}</td>
               <td>{route.attemptsMax}</td>
-              <td>{duration(route.attemptTimeoutMs)}</td>
-              <td>{duration(route.timeoutMs)}</td>
+              <td>{formatDuration(route.attemptTimeoutMs)}</td>
+              <td>{formatDuration(route.timeoutMs)}</td>
             </tr>
           ))}
         </Table>
@@ -66,8 +66,8 @@ function Refused({ inForce, refused }: Pick<File, 'inForce'> & { readonly refuse
   return (
     <section className="refused" aria-label="Last reload">
       <p role="status">
-        <strong>The last change of the file was refused</strong> at {clock(refused.atMs)}. The previous
-        config stays active.
+        <strong>The last change of the file was refused</strong> at {formatTimeOfDay(refused.atMs)}. The
+        previous config stays active.
       </p>
       {errors.map((text) => (
         <p key={text} className="wrong">

@@ -1,19 +1,19 @@
 import { useState } from 'react';
 import type { SystemList, SystemRow } from '../../../../operations/control/index.ts';
-import { post } from '../live/act.ts';
-import { cell, useCell } from '../live/cell.ts';
-import { now } from '../live/past.ts';
+import { postAction } from '../live/act.ts';
+import { observableValue, useObservable } from '../live/cell.ts';
+import { liveSnapshot } from '../live/past.ts';
 import { drillEvents } from '../live/stream.ts';
 import { useResponse } from '../live/use-response.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
-import { type DrillProgress, progressOf } from './progress.ts';
+import { type DrillProgress, drillProgressOf } from './progress.ts';
 import { ProgressView } from './progress-view.tsx';
-import { Reports } from './reports.tsx';
+import { DrillReports } from './reports.tsx';
 
 /** The screen that runs drills and shows their client metrics and verdicts. */
-export function Drills() {
-  const progress = progressOf(useCell(drillEvents));
-  const marks = Object.values(useCell(now)?.tables.marks ?? {});
+export function DrillsScreen() {
+  const progress = drillProgressOf(useObservable(drillEvents));
+  const marks = Object.values(useObservable(liveSnapshot)?.tables.marks ?? {});
   const running = progress?.isOver === false ? progress : undefined;
   return (
     <>
@@ -32,7 +32,7 @@ export function Drills() {
           ) : (
             <ProgressView progress={progress} others={marks} />
           )}
-          <Reports newestMs={progress?.report === undefined ? 0 : progress.lastMs} />
+          <DrillReports newestMs={progress?.report === undefined ? 0 : progress.lastMs} />
         </div>
       </div>
     </>
@@ -48,7 +48,7 @@ function StopButton() {
       disabled={isBusy}
       onClick={() => {
         setBusy(true);
-        void post('/api/drill/stop').finally(() => setBusy(false));
+        void postAction('/api/drill/stop').finally(() => setBusy(false));
       }}
     >
       {isBusy ? 'Recovering' : 'Stop and remove faults'}
@@ -57,19 +57,19 @@ function StopButton() {
 }
 
 /** The system whose drills are shown. The selection persists across screens. */
-const chosenSystem = cell<string | undefined>(undefined);
+const chosenSystem = observableValue<string | undefined>(undefined);
 
 function Catalogue({ running }: { readonly running: DrillProgress | undefined }) {
   const { data, trouble } = useResponse<SystemList>('/api/systems');
   const [starting, setStarting] = useState<string | undefined>();
-  const chosen = useCell(chosenSystem);
+  const chosen = useObservable(chosenSystem);
   if (trouble !== undefined) return <EmptyState title={trouble} />;
   const systems: SystemRow[] = data?.systems.filter(({ drills }) => drills.length > 0) ?? [];
   const [mostDrilled] = systems.toSorted((a, b) => b.drills.length - a.drills.length);
   const system = systems.find(({ name }) => name === chosen) ?? mostDrilled;
   const run = (drill: string, on: string): void => {
     setStarting(drill);
-    void post('/api/drill', { drill, system: on }).finally(() => setStarting(undefined));
+    void postAction('/api/drill', { drill, system: on }).finally(() => setStarting(undefined));
   };
   return (
     <section className="catalogue" aria-label="Available drills">

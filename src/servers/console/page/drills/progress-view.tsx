@@ -1,11 +1,11 @@
-import type { DrillReport, Phase } from '../../../../operations/control/index.ts';
-import type { Mark } from '../../wire.ts';
+import type { DrillPhase, DrillReport } from '../../../../operations/control/index.ts';
+import type { ChartAnnotation } from '../../wire.ts';
 import { Chart } from '../parts/chart.tsx';
-import { clock, count, duration, rate } from '../parts/format.ts';
+import { formatCount, formatDuration, formatRate, formatTimeOfDay } from '../parts/format.ts';
 import { Gauge } from '../parts/gauge.tsx';
 import type { DrillProgress } from './progress.ts';
 
-const phases: readonly (readonly [Phase, string])[] = [
+const phases: readonly (readonly [DrillPhase, string])[] = [
   ['warming-up', 'Warm-up'],
   ['breaking', 'Injecting faults'],
   ['healing', 'Recovering'],
@@ -16,7 +16,7 @@ const phases: readonly (readonly [Phase, string])[] = [
 interface ProgressProps {
   readonly progress: DrillProgress;
   /** Other events during the drill, such as manual actions. */
-  readonly others: readonly Mark[];
+  readonly others: readonly ChartAnnotation[];
 }
 
 /** Shows a drill's progress and its verdict. */
@@ -36,7 +36,7 @@ export function ProgressView({ progress, others }: ProgressProps) {
         <h2>
           {drill} of {system}
         </h2>
-        <time>{clock(startedMs)}</time>
+        <time>{formatTimeOfDay(startedMs)}</time>
       </header>
       {isOver ? (
         <Verdict report={report} isLeftBroken={isLeftBroken} />
@@ -56,7 +56,7 @@ export function ProgressView({ progress, others }: ProgressProps) {
       <Chart
         {...shape}
         title="Client latency"
-        show={duration}
+        show={formatDuration}
         topMin={100}
         showsPeak
         series={[{ name: 'slowest', tone: 'data', values: progress.slowestMs }]}
@@ -64,7 +64,7 @@ export function ProgressView({ progress, others }: ProgressProps) {
       <Chart
         {...shape}
         title="Client requests"
-        show={rate}
+        show={formatRate}
         topMin={10}
         height={120}
         series={[
@@ -101,9 +101,9 @@ function Verdict({ report, isLeftBroken }: Pick<DrillProgress, 'report' | 'isLef
         <strong>{ok ? 'Passed: all guarantees held' : `Failed: ${failure}`}</strong>
       </p>
       <dl>
-        <Gauge name="Operations" value={count(operations)} />
-        <Gauge name="Errors seen by clients" value={count(errors)} />
-        <Gauge name="Longest stall" value={duration(longestStallMs)} />
+        <Gauge name="Operations" value={formatCount(operations)} />
+        <Gauge name="Errors seen by clients" value={formatCount(errors)} />
+        <Gauge name="Longest stall" value={formatDuration(longestStallMs)} />
       </dl>
       <ul className="checks">
         {checks.map((check) => (

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import type { DrillEvent } from '../../../../operations/control/index.ts';
-import { progressOf } from './progress.ts';
+import { drillProgressOf } from './progress.ts';
 
 const begun: DrillEvent = { type: 'begun', atMs: 0, drill: 'kill', system: 'shop' };
 
 it('shows no latency, rather than 0 ms, for a sample without operations', () => {
   const metrics = { type: 'figures', forMs: 500, errors: 0 } as const;
-  const course = progressOf([
+  const course = drillProgressOf([
     begun,
     { ...metrics, atMs: 500, operations: 9, slowestMs: 12 },
     { ...metrics, atMs: 1_000, operations: 0, slowestMs: 0 },
@@ -17,7 +17,7 @@ it('shows no latency, rather than 0 ms, for a sample without operations', () => 
 
 it('excludes the checking phase from the drill charts', () => {
   const metrics = { type: 'figures', forMs: 500, operations: 9, errors: 0, slowestMs: 1 } as const;
-  const course = progressOf([
+  const course = drillProgressOf([
     begun,
     { ...metrics, atMs: 20_000 },
     { type: 'phase', atMs: 20_100, phase: 'checking' },
@@ -27,6 +27,6 @@ it('excludes the checking phase from the drill charts', () => {
 });
 
 it.each([true, false])('shows whether a stopped drill was healed: %s', (healed) => {
-  const course = progressOf([begun, { type: 'abandoned', atMs: 1, healed }]);
+  const course = drillProgressOf([begun, { type: 'abandoned', atMs: 1, healed }]);
   expect(course).toMatchObject({ isOver: true, report: undefined, isLeftBroken: !healed });
 });

@@ -1,5 +1,5 @@
-import type { DrillEvent, DrillReport, Phase } from '../../../../operations/control/index.ts';
-import type { Mark } from '../../wire.ts';
+import type { DrillEvent, DrillPhase, DrillReport } from '../../../../operations/control/index.ts';
+import type { ChartAnnotation } from '../../wire.ts';
 import { limits } from '../limits.ts';
 
 /** The current or last drill, derived from its events. */
@@ -10,12 +10,12 @@ export interface DrillProgress {
   readonly lastMs: number;
   /** The charts end with the last sample, as checks are not load. A short drill's axis has space to grow. */
   readonly chartedToMs: number;
-  readonly phase: Phase;
+  readonly phase: DrillPhase;
   readonly isOver: boolean;
   readonly report: DrillReport | undefined;
   /** The drill was stopped, and not all instances recovered. */
   readonly isLeftBroken: boolean;
-  readonly marks: readonly Mark[];
+  readonly marks: readonly ChartAnnotation[];
   readonly timesMs: readonly number[];
   /** Null where no operation completed: its latency is known only when it does. */
   readonly slowestMs: readonly (number | null)[];
@@ -23,7 +23,7 @@ export interface DrillProgress {
   readonly errorsPerS: readonly number[];
 }
 
-export function progressOf(events: readonly DrillEvent[]): DrillProgress | undefined {
+export function drillProgressOf(events: readonly DrillEvent[]): DrillProgress | undefined {
   const begun = events.find((event) => event.type === 'begun');
   if (begun === undefined) return undefined;
   const metrics = events.filter((event) => event.type === 'figures');

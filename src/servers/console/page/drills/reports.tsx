@@ -1,10 +1,10 @@
 import type { ReportSummary } from '../../reports.ts';
 import { useResponse } from '../live/use-response.ts';
-import { count, duration } from '../parts/format.ts';
+import { formatCount, formatDuration } from '../parts/format.ts';
 import { Table } from '../parts/table.tsx';
 
 /** The last verdict of each drill. A change of `newestMs`, the time of the latest, reloads the list. */
-export function Reports({ newestMs }: { readonly newestMs: number }) {
+export function DrillReports({ newestMs }: { readonly newestMs: number }) {
   const { data } = useResponse<{ readonly reports: readonly ReportSummary[] }>('/api/reports', newestMs);
   if (data === undefined || data.reports.length === 0) return null;
   return (
@@ -19,9 +19,9 @@ export function Reports({ newestMs }: { readonly newestMs: number }) {
               </a>
             </th>
             <td data-bad={!ok || undefined}>{ok ? 'passed' : 'failed'}</td>
-            <td>{count(operations)}</td>
-            <td>{count(errors)}</td>
-            <td>{duration(longestStallMs)}</td>
+            <td>{formatCount(operations)}</td>
+            <td>{formatCount(errors)}</td>
+            <td>{formatDuration(longestStallMs)}</td>
             <td>
               {new Date(startedAt).toLocaleString('en-GB', { dateStyle: 'medium', timeStyle: 'short' })}
             </td>

@@ -1,11 +1,18 @@
 import { memo, useState } from 'react';
-import type { Action } from '../../../../operations/control/index.ts';
+import type { ProcessAction } from '../../../../operations/control/index.ts';
 import type { CallerWarning, InstanceRow } from '../../wire.ts';
-import { act } from '../live/act.ts';
-import { useCell } from '../live/cell.ts';
+import { runProcessAction } from '../live/act.ts';
+import { useObservable } from '../live/cell.ts';
 import { displayedTimeMs } from '../live/past.ts';
-import { age, bytes, duration, errorRate, percent, rate } from '../parts/format.ts';
-import { Dot, healthLabel, healthOf } from '../parts/health.tsx';
+import {
+  formatAge,
+  formatBytes,
+  formatDuration,
+  formatErrorRate,
+  formatPercent,
+  formatRate,
+} from '../parts/format.ts';
+import { HealthDot, healthLabel, healthOf } from '../parts/health.tsx';
 import { Table } from '../parts/table.tsx';
 
 const columns = ['Instance', 'State', 'Requests/s', 'Errors', 'p99', 'In flight', 'CPU', 'Memory'];
@@ -19,7 +26,7 @@ export function InstanceTable({
   readonly atMs: number;
 }) {
   // Actions apply to the live state only.
-  const isLive = useCell(displayedTimeMs) === undefined;
+  const isLive = useObservable(displayedTimeMs) === undefined;
   return (
     <Table className="instances" columns={[...columns, isLive ? 'Actions' : '']}>
       {rows.map((row) => (
@@ -57,11 +64,11 @@ const Row = memo(function Row({ row, isLive, atMs }: RowProps) {
       </th>
       <td>
         <span className="state">
-          <Dot health={health} /> {healthLabel(health)}
+          <HealthDot health={health} /> {healthLabel(health)}
           {isLeader && ', leader'}
         </span>
         <small>
-          {since !== '' && `for ${age(atMs - Date.parse(since))}`}
+          {since !== '' && `for ${formatAge(atMs - Date.parse(since))}`}
           {restarts > 0 && `, restarted ${restarts === 1 ? 'once' : `${restarts} times`}`}
         </small>
         {problem !== null && <small className="wrong">{problem}</small>}
@@ -71,18 +78,22 @@ const Row = memo(function Row({ row, isLive, atMs }: RowProps) {
           </small>
         ))}
       </td>
-      <td>{rate(traffic?.perS)}</td>
-      <td data-bad={!!traffic?.errorsPerS || undefined}>{traffic === null ? '–' : errorRate(traffic)}</td>
+      <td>{formatRate(traffic?.perS)}</td>
+      <td data-bad={!!traffic?.errorsPerS || undefined}>
+        {traffic === null ? '–' : formatErrorRate(traffic)}
+      </td>
       <td>
-        {duration(traffic?.p99Ms)}
-        {traffic?.p99Ms == null && !!latencyMs && <small>caller estimate {duration(latencyMs)}</small>}
+        {formatDuration(traffic?.p99Ms)}
+        {traffic?.p99Ms == null && !!latencyMs && (
+          <small>caller estimate {formatDuration(latencyMs)}</small>
+        )}
       </td>
       <td>
         {inFlightMax === 0 ? '–' : inFlight}
         {inFlightMax > 0 && <small>of {inFlightMax}</small>}
       </td>
-      <td>{row.cpu === null ? '–' : percent(row.cpu)}</td>
-      <td>{bytes(row.memoryBytes)}</td>
+      <td>{row.cpu === null ? '–' : formatPercent(row.cpu)}</td>
+      <td>{formatBytes(row.memoryBytes)}</td>
       <td>{isLive && <Actions row={row} />}</td>
     </tr>
   );
@@ -101,12 +112,12 @@ function describeConcern({ use, why, probeAtMs }: CallerWarning, atMs: number): 
   const next =
     probeAtMs === null
       ? ''
-      : `; probe ${probeAtMs > atMs ? `in ${age(probeAtMs - atMs)}` : 'with the next call'}`;
+      : `; probe ${probeAtMs > atMs ? `in ${formatAge(probeAtMs - atMs)}` : 'with the next call'}`;
   return `${use === 'ejected' ? 'ejected it' : 'skipped it'}: ${why}${next}`;
 }
 
-const running: readonly Action[] = ['kill', 'pause', 'restart', 'stop'];
-const words: Readonly<Record<Action, string>> = {
+const running: readonly ProcessAction[] = ['kill', 'pause', 'restart', 'stop'];
+const words: Readonly<Record<ProcessAction, string>> = {
   kill: 'Kill',
   pause: 'Pause',
   resume: 'Resume',
@@ -117,7 +128,7 @@ const words: Readonly<Record<Action, string>> = {
   restore: 'Restore',
 };
 
-function actionsFor({ role, state, host }: InstanceRow): readonly Action[] {
+function actionsFor({ role, state, host }: InstanceRow): readonly ProcessAction[] {
   // Only `holdfast up` can act on a process.
   if (host !== undefined) return [];
   if (state === 'stopped') return ['start'];
@@ -129,7 +140,7 @@ function actionsFor({ role, state, host }: InstanceRow): readonly Action[] {
 
 function Actions({ row }: { readonly row: InstanceRow }) {
   const { instance } = row;
-  const [inFlight, setInFlight] = useState<Action | undefined>();
+  const [inFlight, setInFlight] = useState<ProcessAction | undefined>();
   return (
     <span className="actions">
       {actionsFor(row).map((action) => (
@@ -141,7 +152,7 @@ function Actions({ row }: { readonly row: InstanceRow }) {
           disabled={inFlight !== undefined}
           onClick={() => {
             setInFlight(action);
-            void act(action, instance).finally(() => setInFlight(undefined));
+            void runProcessAction(action, instance).finally(() => setInFlight(undefined));
           }}
         >
           {words[action]}

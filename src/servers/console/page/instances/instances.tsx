@@ -6,7 +6,7 @@ import { useQuery, withParameter } from '../place.ts';
 import { InstanceTable } from './instance-table.tsx';
 
 /** Lists all processes, those of one service, or the unhealthy ones. */
-export function Instances() {
+export function InstancesScreen() {
   const shown = useDisplayedSnapshot();
   const query = useQuery();
   const service = query.get('service');

@@ -1,14 +1,14 @@
 import type { JobList } from '../../jobs.ts';
-import { post } from '../live/act.ts';
-import { usePolled } from '../live/use-response.ts';
-import { count, dateAndTime, duration } from '../parts/format.ts';
+import { postAction } from '../live/act.ts';
+import { usePolledResponse } from '../live/use-response.ts';
+import { formatCount, formatDateAndTime, formatDuration } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { Table } from '../parts/table.tsx';
 
 /** The queues, schedules and dead letters of every service. */
-export function Jobs() {
-  const { data, trouble } = usePolled<JobList>('/api/jobs');
+export function JobsScreen() {
+  const { data, trouble } = usePolledResponse<JobList>('/api/jobs');
   return (
     <>
       <Heading title="Jobs and schedules" />
@@ -30,7 +30,7 @@ export function Jobs() {
 type Status = JobList['services'][number];
 
 const act = (service: string, target: string, action: string, confirmation: string) => () =>
-  post(`/api/jobs/${encodeURIComponent(service)}/${target}/${action}`, {}, confirmation);
+  postAction(`/api/jobs/${encodeURIComponent(service)}/${target}/${action}`, {}, confirmation);
 
 function Queues({ service, queues }: Status) {
   return (
@@ -42,17 +42,17 @@ function Queues({ service, queues }: Status) {
       {queues.map(({ name, hasHandler, schedule, nextMs, ...queue }) => (
         <tr key={name}>
           <th scope="row">{hasHandler ? name : `${name} (no handler)`}</th>
-          <td>{count(queue.delayed)}</td>
-          <td>{count(queue.due)}</td>
-          <td>{count(queue.running)}</td>
-          <td>{count(queue.retrying)}</td>
-          <td data-bad={queue.dead > 0 || undefined}>{count(queue.dead)}</td>
-          <td>{queue.due === 0 ? '–' : duration(queue.ageMs)}</td>
+          <td>{formatCount(queue.delayed)}</td>
+          <td>{formatCount(queue.due)}</td>
+          <td>{formatCount(queue.running)}</td>
+          <td>{formatCount(queue.retrying)}</td>
+          <td data-bad={queue.dead > 0 || undefined}>{formatCount(queue.dead)}</td>
+          <td>{queue.due === 0 ? '–' : formatDuration(queue.ageMs)}</td>
           {nextMs === undefined ? (
             <td>–</td>
           ) : (
             <td>
-              {dateAndTime(nextMs)} <code>{schedule}</code>{' '}
+              {formatDateAndTime(nextMs)} <code>{schedule}</code>{' '}
               <button type="button" onClick={act(service, name, 'run', `Enqueued ${name}.`)}>
                 Run now
               </button>
@@ -77,10 +77,10 @@ function DeadLetters({ service, deadLetters }: Status) {
             {name} <code>{id}</code>
           </th>
           <td>
-            {dateAndTime(enqueuedAtMs)}{' '}
+            {formatDateAndTime(enqueuedAtMs)}{' '}
             {traceId !== undefined && <Link to={`/requests/${traceId}`}>View trace</Link>}
           </td>
-          <td>{count(attempts)}</td>
+          <td>{formatCount(attempts)}</td>
           <td>{error}</td>
           <td>
             <button type="button" onClick={act(service, id, 'retry', `Retrying ${name}.`)}>

@@ -1,13 +1,13 @@
 import { useSyncExternalStore } from 'react';
 
 /** An observable value that several components share. */
-export interface Cell<Value> {
+export interface ObservableValue<Value> {
   get(): Value;
   set(value: Value): void;
   subscribe(listener: () => void): () => void;
 }
 
-export function cell<Value>(first: Value): Cell<Value> {
+export function observableValue<Value>(first: Value): ObservableValue<Value> {
   let current = first;
   const listeners = new Set<() => void>();
   return {
@@ -24,5 +24,5 @@ export function cell<Value>(first: Value): Cell<Value> {
   };
 }
 
-export const useCell = <Value>({ subscribe, get }: Cell<Value>): Value =>
+export const useObservable = <Value>({ subscribe, get }: ObservableValue<Value>): Value =>
   useSyncExternalStore(subscribe, get);

@@ -1,19 +1,20 @@
 import { expect, it } from 'vitest';
-import { noTables } from '../../core/difference.ts';
-import type { ServiceRow, Tables } from '../../wire.ts';
+import { emptyTables } from '../../core/difference.ts';
+import type { ConsoleTables, ServiceRow } from '../../wire.ts';
 import {
   backfillHistory,
   freezeLiveSnapshot,
-  metricsOf,
   recordSnapshot,
+  serviceMetricsBetween,
   snapshotsBetween,
 } from './past.ts';
 
-const tablesAt = (perS: number): Tables => ({
-  ...noTables,
+const tablesAt = (perS: number): ConsoleTables => ({
+  ...emptyTables,
   services: { shop: { service: 'shop', perS } as ServiceRow },
 });
-const known = (): (number | null | undefined)[] => metricsOf('shop', 0, 60_000).map(({ row }) => row?.perS);
+const known = (): (number | null | undefined)[] =>
+  serviceMetricsBetween('shop', 0, 60_000).map(({ row }) => row?.perS);
 
 it("merges the console's history into the gaps of the page's history", () => {
   for (const atMs of [1_000, 2_000, 9_000]) recordSnapshot({ atMs, tables: tablesAt(atMs) });

@@ -1,12 +1,12 @@
-import { applied, hasNewState } from '../../core/difference.ts';
-import type { InstanceRow, RecentHistory, ServiceRow, Tables } from '../../wire.ts';
+import { applyDelta, hasInstanceStateChanged } from '../../core/difference.ts';
+import type { ConsoleTables, InstanceRow, RecentHistory, ServiceRow } from '../../wire.ts';
 import { limits } from '../limits.ts';
-import { cell, useCell } from './cell.ts';
-import { request } from './request.ts';
+import { observableValue, useObservable } from './cell.ts';
+import { requestConsole } from './request.ts';
 
-export interface TimedTables {
+export interface ConsoleSnapshot {
   readonly atMs: number;
-  readonly tables: Tables;
+  readonly tables: ConsoleTables;
 }
 
 /** The metrics of one service at one time. */
@@ -16,20 +16,24 @@ export interface ServicePoint {
 }
 
 /** The live snapshot. Undefined until the first event arrives. */
-export const now = cell<TimedTables | undefined>(undefined);
+export const liveSnapshot = observableValue<ConsoleSnapshot | undefined>(undefined);
 
 /** Full snapshots, some seconds apart. They share the rows that did not change. */
-let moments: TimedTables[] = [];
+let moments: ConsoleSnapshot[] = [];
 /** Service metrics for charts, one entry per update. */
-let metrics: { readonly atMs: number; readonly services: Tables['services'] }[] = [];
+let metrics: { readonly atMs: number; readonly services: ConsoleTables['services'] }[] = [];
 
 /** The selected time, or undefined for the live view. */
-export const displayedTimeMs = cell<number | undefined>(undefined);
+export const displayedTimeMs = observableValue<number | undefined>(undefined);
 
-export function recordSnapshot({ atMs, tables }: TimedTables): void {
+export function recordSnapshot({ atMs, tables }: ConsoleSnapshot): void {
   metrics.push({ atMs, services: tables.services });
   const last = moments.at(-1);
-  if (last === undefined || atMs - last.atMs >= limits.momentStepMs || hasNewState(last.tables, tables))
+  if (
+    last === undefined ||
+    atMs - last.atMs >= limits.momentStepMs ||
+    hasInstanceStateChanged(last.tables, tables)
+  )
     moments.push({ atMs, tables });
   const oldestMs = atMs - limits.pastMs;
   while ((metrics[0]?.atMs ?? atMs) < oldestMs) metrics.shift();
@@ -37,14 +41,14 @@ export function recordSnapshot({ atMs, tables }: TimedTables): void {
 }
 
 /** Selects the live snapshot and stores it, because the last stored one may be seconds older. */
-export function freezeLiveSnapshot(live: TimedTables): void {
+export function freezeLiveSnapshot(live: ConsoleSnapshot): void {
   moments.push(live);
   displayedTimeMs.set(live.atMs);
 }
 
 /** Loads the history from before the page was opened, or from while it was hidden. */
 export async function loadHistory(): Promise<void> {
-  backfillHistory(await request<Partial<RecentHistory>>('/api/past').catch(() => ({})));
+  backfillHistory(await requestConsole<Partial<RecentHistory>>('/api/past').catch(() => ({})));
 }
 
 /** Replaces the page's history with the console's, for the period that this covers. */
@@ -55,10 +59,10 @@ export function backfillHistory({ atMs: firstMs, tables, deltas }: Partial<Recen
   // A restarted console has less history than the page.
   moments = moments.filter(({ atMs }) => atMs < firstMs);
   metrics = metrics.filter(({ atMs }) => atMs < firstMs);
-  let moment: TimedTables = { atMs: firstMs, tables };
+  let moment: ConsoleSnapshot = { atMs: firstMs, tables };
   recordSnapshot(moment);
   for (const delta of deltas) {
-    moment = { atMs: delta.atMs, tables: applied(moment.tables, delta) };
+    moment = { atMs: delta.atMs, tables: applyDelta(moment.tables, delta) };
     recordSnapshot(moment);
   }
   const lastMs = moment.atMs;
@@ -67,9 +71,9 @@ export function backfillHistory({ atMs: firstMs, tables, deltas }: Partial<Recen
 }
 
 /** Returns the snapshot to show: the live one, or that of the selected time. Undefined until data arrives. */
-export function useDisplayedSnapshot(): TimedTables | undefined {
-  const live = useCell(now);
-  const atMs = useCell(displayedTimeMs);
+export function useDisplayedSnapshot(): ConsoleSnapshot | undefined {
+  const live = useObservable(liveSnapshot);
+  const atMs = useObservable(displayedTimeMs);
   if (atMs === undefined) return live;
   return moments.findLast((each) => each.atMs <= atMs) ?? moments[0] ?? live;
 }
@@ -84,12 +88,12 @@ export function historyStartMs(toMs: number, longestMs: number): number {
 }
 
 /** Returns the full snapshots of a time range. Call it when `useDisplayedSnapshot` changes. */
-export function snapshotsBetween(fromMs: number, toMs: number): readonly TimedTables[] {
+export function snapshotsBetween(fromMs: number, toMs: number): readonly ConsoleSnapshot[] {
   return moments.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
 }
 
 /** Returns a service's metrics over a time range. Call it when `useDisplayedSnapshot` changes. */
-export function metricsOf(service: string, fromMs: number, toMs: number): ServicePoint[] {
+export function serviceMetricsBetween(service: string, fromMs: number, toMs: number): ServicePoint[] {
   return metrics
     .filter(({ atMs }) => atMs >= fromMs && atMs <= toMs)
     .map(({ atMs, services }) => ({ atMs, row: services[service] }));

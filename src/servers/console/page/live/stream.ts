@@ -1,21 +1,21 @@
 import type { DrillEvent } from '../../../../operations/control/index.ts';
-import { applied, noTables } from '../../core/difference.ts';
+import { applyDelta, emptyTables } from '../../core/difference.ts';
 import type { StreamEvents } from '../../wire.ts';
-import { cell } from './cell.ts';
-import { loadHistory, now, recordSnapshot, type TimedTables } from './past.ts';
+import { observableValue } from './cell.ts';
+import { type ConsoleSnapshot, liveSnapshot, loadHistory, recordSnapshot } from './past.ts';
 import { isPageVisible } from './seen.ts';
 
 /**
  * `refused`: the token has changed. `full`: too many pages are open. `alone`: the console responds, but
  * `holdfast up` does not.
  */
-export type Connection = 'connecting' | 'live' | 'lost' | 'refused' | 'full' | 'alone';
+export type ConnectionStatus = 'connecting' | 'live' | 'lost' | 'refused' | 'full' | 'alone';
 
-export const connection = cell<Connection>('connecting');
-export const drillEvents = cell<readonly DrillEvent[]>([]);
+export const connectionStatus = observableValue<ConnectionStatus>('connecting');
+export const drillEvents = observableValue<readonly DrillEvent[]>([]);
 
 /** Subscribes to the console's event stream while the page is visible. */
-export function connect(): void {
+export function connectEventStream(): void {
   let source: EventSource | undefined;
   const follow = (): void => {
     source?.close();
@@ -40,10 +40,10 @@ function open(): EventSource {
     void loadHistory();
   });
   on('delta', (delta) => {
-    take({ atMs: delta.atMs, tables: applied(now.get()?.tables ?? noTables, delta) });
+    take({ atMs: delta.atMs, tables: applyDelta(liveSnapshot.get()?.tables ?? emptyTables, delta) });
   });
   on('drill', ({ isAll, events }) => drillEvents.set(isAll ? events : [...drillEvents.get(), ...events]));
-  on('platform', ({ isThere }) => connection.set(isThere ? 'live' : 'alone'));
+  on('platform', ({ isThere }) => connectionStatus.set(isThere ? 'live' : 'alone'));
   // Once the server has given a reason for ending the stream, the error that follows must not replace it.
   let isFull = false;
   on('full', () => {
@@ -51,13 +51,13 @@ function open(): EventSource {
   });
   source.addEventListener('error', () => {
     const isRefused = source.readyState === EventSource.CLOSED;
-    connection.set(isRefused ? 'refused' : isFull ? 'full' : 'lost');
+    connectionStatus.set(isRefused ? 'refused' : isFull ? 'full' : 'lost');
     isFull = false;
   });
   return source;
 }
 
-function take(moment: TimedTables): void {
-  now.set(moment);
+function take(moment: ConsoleSnapshot): void {
+  liveSnapshot.set(moment);
   recordSnapshot(moment);
 }

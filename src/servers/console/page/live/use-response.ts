@@ -1,11 +1,11 @@
 import { useEffect, useState } from 'react';
 import { limits } from '../limits.ts';
 import { actionCount } from './act.ts';
-import { useCell } from './cell.ts';
-import { request } from './request.ts';
+import { useObservable } from './cell.ts';
+import { requestConsole } from './request.ts';
 import { isPageVisible } from './seen.ts';
 
-export interface Loaded<Body> {
+export interface ResponseState<Body> {
   /** The last response, which is kept while the next is in flight. */
   readonly data?: Body;
   readonly trouble?: string | undefined;
@@ -13,16 +13,16 @@ export interface Loaded<Body> {
 }
 
 /** Fetches a path from the console server, and again whenever the path or `again` changes. */
-export function useResponse<Body>(path: string, again?: unknown): Loaded<Body> {
-  const [loaded, setLoaded] = useState<Loaded<Body>>({ isLoading: true });
+export function useResponse<Body>(path: string, again?: unknown): ResponseState<Body> {
+  const [loaded, setLoaded] = useState<ResponseState<Body>>({ isLoading: true });
   // biome-ignore lint/correctness/useExhaustiveDependencies: a change of `again` repeats the request.
   useEffect(() => {
     let isWanted = true;
-    const update = (change: Partial<Loaded<Body>>): void => {
+    const update = (change: Partial<ResponseState<Body>>): void => {
       if (isWanted) setLoaded((before) => ({ ...before, ...change }));
     };
     update({ isLoading: true });
-    request<Body>(path).then(
+    requestConsole<Body>(path).then(
       (data) => update({ data, trouble: undefined, isLoading: false }),
       (error: Error) => update({ trouble: error.message, isLoading: false }),
     );
@@ -34,7 +34,7 @@ export function useResponse<Body>(path: string, again?: unknown): Loaded<Body> {
 }
 
 /** Fetches a path every few seconds while the page is visible, and after each action. */
-export function usePolled<Body>(path: string, isPolling = true): Loaded<Body> {
+export function usePolledResponse<Body>(path: string, isPolling = true): ResponseState<Body> {
   const [polls, setPolls] = useState(0);
   useEffect(() => {
     if (!isPolling) return;
@@ -43,5 +43,5 @@ export function usePolled<Body>(path: string, isPolling = true): Loaded<Body> {
     }, limits.pollMs);
     return () => clearInterval(timer);
   }, [isPolling]);
-  return useResponse(path, polls + useCell(actionCount));
+  return useResponse(path, polls + useObservable(actionCount));
 }

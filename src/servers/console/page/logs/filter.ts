@@ -14,7 +14,7 @@ export function collectorQueryOf(given: URLSearchParams): URLSearchParams {
 }
 
 /** Adds the time range that the page shows, which ends now or at the selected time. */
-export function within(filter: URLSearchParams, shownMs: number | undefined): string {
+export function withTimeRange(filter: URLSearchParams, shownMs: number | undefined): string {
   const query = new URLSearchParams(filter);
   if (shownMs === undefined) query.set('from', '15m');
   else {

@@ -1,11 +1,11 @@
 import uPlot from 'uplot';
 import type { LogCounts } from '../../../collector/query/log-counts.ts';
-import type { Level } from '../../../collector/records.ts';
-import { count } from '../parts/format.ts';
-import { colour, Plot } from '../parts/plot.tsx';
+import type { LogLevelName } from '../../../collector/records.ts';
+import { formatCount } from '../parts/format.ts';
+import { cssColourReader, Plot } from '../parts/plot.tsx';
 
 /** Each layer is drawn over the previous one. The most severe is lowest, where a small count is visible. */
-const layers: readonly (readonly [colour: string, levels: readonly Level[]])[] = [
+const layers: readonly (readonly [colour: string, levels: readonly LogLevelName[]])[] = [
   ['shoal', ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'unset']],
   ['poor', ['fatal', 'error', 'warn']],
   ['bad', ['fatal', 'error']],
@@ -17,8 +17,8 @@ const bars = {
   points: { show: false },
 };
 const look = {
-  series: layers.map(([name]) => ({ ...bars, fill: colour(name) }) as uPlot.Series),
-  show: count,
+  series: layers.map(([name]) => ({ ...bars, fill: cssColourReader(name) }) as uPlot.Series),
+  show: formatCount,
   topMin: 4,
 };
 

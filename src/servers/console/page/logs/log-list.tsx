@@ -1,7 +1,7 @@
 import { memo } from 'react';
-import { clock } from '../parts/format.ts';
+import { formatTimeOfDay } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
-import { senderOf } from '../parts/sender.ts';
+import { sourceLabelOf } from '../parts/sender.ts';
 import type { KeyedLogLine } from './use-lines.ts';
 
 interface LogListProps {
@@ -33,9 +33,9 @@ const LogLine = memo(
       <li data-level={level}>
         <details onToggle={({ currentTarget }) => currentTarget.open && onRead?.()}>
           <summary>
-            <time>{`${clock(timeMs)}.${String(Math.floor(timeMs) % 1_000).padStart(3, '0')}`}</time>
+            <time>{`${formatTimeOfDay(timeMs)}.${String(Math.floor(timeMs) % 1_000).padStart(3, '0')}`}</time>
             <b>{level}</b>
-            <span className="who">{senderOf(line)}</span>
+            <span className="who">{sourceLabelOf(line)}</span>
             {/* The stack is shown below, with its line breaks. */}
             <code>{body.replace(/ stack="(?:[^"\\]|\\.)*"$/, '')}</code>
           </summary>

@@ -1,28 +1,28 @@
 import { useState } from 'react';
 import type { LogCounts, ValueCounts } from '../../../collector/query/log-counts.ts';
 import { limits } from '../limits.ts';
-import { useCell } from '../live/cell.ts';
+import { useObservable } from '../live/cell.ts';
 import { displayedTimeMs } from '../live/past.ts';
-import { usePolled } from '../live/use-response.ts';
-import { count } from '../parts/format.ts';
+import { usePolledResponse } from '../live/use-response.ts';
+import { formatCount } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { SearchBox } from '../parts/search-box.tsx';
 import { useQuery, withParameter } from '../place.ts';
-import { collectorQueryOf, within } from './filter.ts';
+import { collectorQueryOf, withTimeRange } from './filter.ts';
 import { Histogram } from './histogram.tsx';
 import { LogList } from './log-list.tsx';
-import { useLines } from './use-lines.ts';
+import { useLogLines } from './use-lines.ts';
 
 /** The log search screen: filters by text, level and source, and a live tail. */
-export function Logs() {
-  const atMs = useCell(displayedTimeMs);
+export function LogsScreen() {
+  const atMs = useObservable(displayedTimeMs);
   const [isFollowed, setFollowed] = useState(true);
   const isLive = isFollowed && atMs === undefined;
   const filter = collectorQueryOf(useQuery());
-  const range = within(filter, atMs);
-  const { lines, trouble, left, isLoading } = useLines(filter.toString(), range, isLive);
-  const counts = usePolled<LogCounts>(`/api/telemetry/logs/counts?${range}`, isLive).data;
+  const range = withTimeRange(filter, atMs);
+  const { lines, trouble, left, isLoading } = useLogLines(filter.toString(), range, isLive);
+  const counts = usePolledResponse<LogCounts>(`/api/telemetry/logs/counts?${range}`, isLive).data;
   const isNarrowed = filter.size > 0;
   return (
     <>
@@ -51,7 +51,9 @@ export function Logs() {
           <div>
             {counts !== undefined && counts.total > 0 && <Histogram counts={counts} />}
             {left > 0 && (
-              <p className="scope">{count(left)} more lines were skipped: the log rate is too high.</p>
+              <p className="scope">
+                {formatCount(left)} more lines were skipped: the log rate is too high.
+              </p>
             )}
             {lines.length === 0 && !isLoading ? (
               <EmptyState
@@ -81,7 +83,7 @@ function Facet({ name, counted }: { readonly name: string; readonly counted: Val
               to={withParameter(name, value === chosen ? undefined : value)}
               aria-current={value === chosen || undefined}
             >
-              {value} <small>{count(times)}</small>
+              {value} <small>{formatCount(times)}</small>
             </Link>
           </li>
         ))}

@@ -2,16 +2,16 @@ import { useEffect, useRef, useState } from 'react';
 import type { FoundLog, LogPage } from '../../../collector/query/logs.ts';
 import type { TailBatch } from '../../../collector/store/thread.ts';
 import { limits } from '../limits.ts';
-import { useCell } from '../live/cell.ts';
+import { useObservable } from '../live/cell.ts';
 import { isPageVisible } from '../live/seen.ts';
-import { type Loaded, useResponse } from '../live/use-response.ts';
+import { type ResponseState, useResponse } from '../live/use-response.ts';
 
 export interface KeyedLogLine extends FoundLog {
   /** Distinguishes lines with the same content. */
   readonly key: string;
 }
 
-export interface LoadedLogLines extends Omit<Loaded<unknown>, 'data'> {
+export interface LoadedLogLines extends Omit<ResponseState<unknown>, 'data'> {
   readonly lines: readonly KeyedLogLine[];
   /** How many lines were skipped because they arrived too fast. */
   readonly left: number;
@@ -25,7 +25,7 @@ const latestFirst = (lines: readonly KeyedLogLine[]): KeyedLogLine[] =>
 const contentOf = ({ timeMs, instance, body }: FoundLog): string => `${timeMs} ${instance} ${body}`;
 
 /** Returns the lines that match a filter, latest first, and adds new ones while following. */
-export function useLines(filter: string, range: string, isFollowed: boolean): LoadedLogLines {
+export function useLogLines(filter: string, range: string, isFollowed: boolean): LoadedLogLines {
   /** Counts how often the live tail was opened. Each time, the earlier lines have to be queried again. */
   const [tails, setTails] = useState(0);
   const { data, trouble, isLoading } = useResponse<Pick<LogPage, 'records'>>(
@@ -36,7 +36,7 @@ export function useLines(filter: string, range: string, isFollowed: boolean): Lo
   const [left, setLeft] = useState(0);
   /** Lines from the current tail, which a query already in flight may miss. */
   const received = useRef<readonly KeyedLogLine[]>([]);
-  const isTailed = useCell(isPageVisible) && isFollowed;
+  const isTailed = useObservable(isPageVisible) && isFollowed;
   useEffect(() => {
     const records = data?.records ?? [];
     const known = new Set(records.map(contentOf));

@@ -1,9 +1,15 @@
-import type { Mark } from '../../wire.ts';
-import { clock } from '../parts/format.ts';
+import type { ChartAnnotation } from '../../wire.ts';
+import { formatTimeOfDay } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
 
 /** Lists actions, injected faults and crashes, latest first. */
-export function Events({ marks, atMs }: { readonly marks: readonly Mark[]; readonly atMs: number }) {
+export function EventList({
+  marks,
+  atMs,
+}: {
+  readonly marks: readonly ChartAnnotation[];
+  readonly atMs: number;
+}) {
   const past = marks.filter((mark) => mark.atMs <= atMs).toSorted((a, b) => b.atMs - a.atMs);
   return (
     <section className="events" aria-labelledby="events">
@@ -17,7 +23,7 @@ export function Events({ marks, atMs }: { readonly marks: readonly Mark[]; reado
         <ol>
           {past.slice(0, 12).map((mark) => (
             <li key={`${mark.atMs} ${mark.text}`} data-kind={mark.kind}>
-              <time>{clock(mark.atMs)}</time> {mark.text}
+              <time>{formatTimeOfDay(mark.atMs)}</time> {mark.text}
             </li>
           ))}
         </ol>

@@ -1,16 +1,16 @@
 import { limits } from '../limits.ts';
-import { historyStartMs, metricsOf, useDisplayedSnapshot } from '../live/past.ts';
+import { historyStartMs, serviceMetricsBetween, useDisplayedSnapshot } from '../live/past.ts';
 import { Chart } from '../parts/chart.tsx';
-import { duration, errorRate, rate } from '../parts/format.ts';
+import { formatDuration, formatErrorRate, formatRate } from '../parts/format.ts';
 import { Gauge } from '../parts/gauge.tsx';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { useQuery, withParameter } from '../place.ts';
-import { Events } from './events.tsx';
+import { EventList } from './events.tsx';
 import { ServiceTable } from './service-table.tsx';
 
 /** Shows rate, errors and latency, for all services or for one. */
-export function Overview() {
+export function OverviewScreen() {
   const shown = useDisplayedSnapshot();
   const chosen = useQuery().get('service') ?? '*';
   if (shown === undefined) {
@@ -23,7 +23,7 @@ export function Overview() {
   }
   const { atMs: toMs, tables } = shown;
   const fromMs = historyStartMs(toMs, limits.chartMs);
-  const points = metricsOf(chosen, fromMs, toMs);
+  const points = serviceMetricsBetween(chosen, fromMs, toMs);
   const valuesOf = (name: 'perS' | 'errorsPerS' | 'p50Ms' | 'p99Ms') =>
     points.map(({ row }) => row?.[name] ?? null);
   const marks = Object.values(tables.marks);
@@ -41,14 +41,14 @@ export function Overview() {
         </p>
       </Heading>
       <dl className="gauges">
-        <Gauge name="Requests/s" value={rate(row?.perS)} />
-        <Gauge name="Errors" value={errorRate(row)} isBad={!!row?.errorsPerS} />
-        <Gauge name="p50 latency" value={duration(row?.p50Ms)} />
-        <Gauge name="p99 latency" value={duration(row?.p99Ms)} />
-        <Gauge name="Shed/s" value={rate(row?.shedPerS ?? 0)} isBad={!!row?.shedPerS} />
+        <Gauge name="Requests/s" value={formatRate(row?.perS)} />
+        <Gauge name="Errors" value={formatErrorRate(row)} isBad={!!row?.errorsPerS} />
+        <Gauge name="p50 latency" value={formatDuration(row?.p50Ms)} />
+        <Gauge name="p99 latency" value={formatDuration(row?.p99Ms)} />
+        <Gauge name="Shed/s" value={formatRate(row?.shedPerS ?? 0)} isBad={!!row?.shedPerS} />
         <Gauge
           name="Retries/s"
-          value={rate(retriesPerS)}
+          value={formatRate(retriesPerS)}
           note={
             budgets.length === 0 ? undefined : `${Math.min(...budgets)} left in the lowest retry budget`
           }
@@ -59,7 +59,7 @@ export function Overview() {
           <Chart
             {...shape}
             title="Requests/s"
-            show={rate}
+            show={formatRate}
             topMin={10}
             series={[
               { name: 'responses', tone: 'data', values: valuesOf('perS') },
@@ -69,7 +69,7 @@ export function Overview() {
           <Chart
             {...shape}
             title="Latency"
-            show={duration}
+            show={formatDuration}
             topMin={10}
             series={[
               { name: 'p99', tone: 'data', values: valuesOf('p99Ms') },
@@ -77,7 +77,7 @@ export function Overview() {
             ]}
           />
         </div>
-        <Events marks={marks} atMs={toMs} />
+        <EventList marks={marks} atMs={toMs} />
       </div>
       <ServiceTable shown={shown} chosen={chosen} />
     </>

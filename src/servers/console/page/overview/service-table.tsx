@@ -1,18 +1,24 @@
 import { userServicesOf } from '../../core/services.ts';
 import { limits } from '../limits.ts';
-import type { TimedTables } from '../live/past.ts';
-import { historyStartMs, metricsOf } from '../live/past.ts';
-import { duration, errorRate, rate } from '../parts/format.ts';
-import { Dot, healthLabel, healthOf } from '../parts/health.tsx';
+import type { ConsoleSnapshot } from '../live/past.ts';
+import { historyStartMs, serviceMetricsBetween } from '../live/past.ts';
+import { formatDuration, formatErrorRate, formatRate } from '../parts/format.ts';
+import { HealthDot, healthLabel, healthOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
-import { lineOf } from '../parts/sparkline.ts';
+import { sparklinePathOf } from '../parts/sparkline.ts';
 import { Table } from '../parts/table.tsx';
 import { withParameter } from '../place.ts';
 
 const columns = ['Service', 'Instances', 'Requests/s', 'Errors', 'p50', 'p99', 'Request rate trend'];
 
 /** Lists the services, except the platform's own. Selecting one shows its charts. */
-export function ServiceTable({ shown, chosen }: { readonly shown: TimedTables; readonly chosen: string }) {
+export function ServiceTable({
+  shown,
+  chosen,
+}: {
+  readonly shown: ConsoleSnapshot;
+  readonly chosen: string;
+}) {
   const { tables, atMs } = shown;
   const instances = Object.values(tables.instances);
   return (
@@ -32,17 +38,17 @@ export function ServiceTable({ shown, chosen }: { readonly shown: TimedTables; r
                     const health = healthOf(each, atMs);
                     return (
                       <span key={each.instance} title={`${each.instance}: ${healthLabel(health)}`}>
-                        <Dot health={health} />
+                        <HealthDot health={health} />
                         <span className="unseen">{`${each.instance} ${healthLabel(health)}`}</span>
                       </span>
                     );
                   })}
               </Link>
             </td>
-            <td>{rate(row?.perS)}</td>
-            <td data-bad={!!row?.errorsPerS || undefined}>{errorRate(row)}</td>
-            <td>{duration(row?.p50Ms)}</td>
-            <td>{duration(row?.p99Ms)}</td>
+            <td>{formatRate(row?.perS)}</td>
+            <td data-bad={!!row?.errorsPerS || undefined}>{formatErrorRate(row)}</td>
+            <td>{formatDuration(row?.p50Ms)}</td>
+            <td>{formatDuration(row?.p99Ms)}</td>
             <td>
               <Trend service={service} toMs={atMs} />
             </td>
@@ -58,13 +64,13 @@ const height = 22;
 
 function Trend({ service, toMs }: { readonly service: string; readonly toMs: number }) {
   const fromMs = historyStartMs(toMs, limits.chartMs);
-  const points = metricsOf(service, fromMs, toMs);
+  const points = serviceMetricsBetween(service, fromMs, toMs);
   const top = Math.max(1, ...points.map(({ row }) => row?.perS ?? 0));
   const x = (ms: number): number => ((ms - fromMs) / (toMs - fromMs)) * width;
   const y = (perS: number): number => height - 1 - (perS / top) * (height - 3);
   return (
     <svg className="trend" width={width} height={height} aria-hidden="true">
-      <path d={lineOf(points, x, y)} />
+      <path d={sparklinePathOf(points, x, y)} />
     </svg>
   );
 }

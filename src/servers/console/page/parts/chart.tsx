@@ -1,8 +1,8 @@
 import { useMemo, useState } from 'react';
 import type uPlot from 'uplot';
-import type { Mark } from '../../wire.ts';
-import { clock } from './format.ts';
-import { colour, Plot, type PlotProps, type PlotStyle } from './plot.tsx';
+import type { ChartAnnotation } from '../../wire.ts';
+import { formatTimeOfDay } from './format.ts';
+import { cssColourReader, Plot, type PlotProps, type PlotStyle } from './plot.tsx';
 
 interface Series {
   readonly name: string;
@@ -15,7 +15,7 @@ interface ChartProps
     Pick<PlotStyle, 'show' | 'topMin'> {
   readonly title: string;
   readonly series: readonly Series[];
-  readonly marks: readonly Mark[];
+  readonly marks: readonly ChartAnnotation[];
   readonly height?: number;
   /** Shows the maximum in the legend. Screen readers always get it. */
   readonly showsPeak?: boolean;
@@ -23,9 +23,9 @@ interface ChartProps
 
 const line = { width: 1.5, points: { show: false } };
 const lines = {
-  data: { ...line, stroke: colour('depth'), fill: colour('shoal') },
-  second: { ...line, stroke: colour('second') },
-  bad: { ...line, stroke: colour('bad') },
+  data: { ...line, stroke: cssColourReader('depth'), fill: cssColourReader('shoal') },
+  second: { ...line, stroke: cssColourReader('second') },
+  bad: { ...line, stroke: cssColourReader('bad') },
 } satisfies Record<string, uPlot.Series>;
 
 /** A time series chart with event annotations. All charts share the cursor and show its values. */
@@ -47,7 +47,7 @@ export function Chart(props: ChartProps) {
             </span>
           </span>
         ))}
-        {pointed !== undefined && <time>{clock(timesMs[pointed] ?? 0)}</time>}
+        {pointed !== undefined && <time>{formatTimeOfDay(timesMs[pointed] ?? 0)}</time>}
       </figcaption>
       <Plot look={look} timesMs={timesMs} values={drawn} fromMs={fromMs} toMs={toMs} height={height}>
         <Marks marks={marks} fromMs={fromMs} toMs={toMs} />

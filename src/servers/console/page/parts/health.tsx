@@ -33,7 +33,7 @@ export const healthStates = Object.keys(states) as readonly Health[];
 
 export const healthLabel = (health: Health): string => states[health].word;
 
-export function Dot({ health }: { readonly health: Health }) {
+export function HealthDot({ health }: { readonly health: Health }) {
   return (
     <svg className="dot" data-health={health} viewBox="0 0 12 12" aria-hidden="true">
       <path d={states[health].shape} />

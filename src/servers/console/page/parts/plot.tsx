@@ -1,7 +1,7 @@
 import { type ReactNode, useEffect, useEffectEvent, useLayoutEffect, useState } from 'react';
 import { createPortal } from 'react-dom';
 import uPlot from 'uplot';
-import { clock } from './format.ts';
+import { formatTimeOfDay } from './format.ts';
 import { useSize } from './size.ts';
 
 /** How a plot looks. It is read once. */
@@ -61,11 +61,15 @@ export function Plot({ look, timesMs, values, fromMs, toMs, height, children }: 
 const darkScheme = matchMedia('(prefers-color-scheme: dark)');
 
 /** Returns a function that reads a CSS colour at draw time. */
-export const colour = (name: string) => (): string =>
+export const cssColourReader = (name: string) => (): string =>
   getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
 
 function optionsOf({ series, show, topMin, onPoint }: PlotStyle): uPlot.Options {
-  const axis = { stroke: colour('soft'), font: '12px "Commissioner Variable"', ticks: { show: false } };
+  const axis = {
+    stroke: cssColourReader('soft'),
+    font: '12px "Commissioner Variable"',
+    ticks: { show: false },
+  };
   return {
     width: 0,
     height: 0,
@@ -92,14 +96,14 @@ function optionsOf({ series, show, topMin, onPoint }: PlotStyle): uPlot.Options 
         grid: { show: false },
         values: (_, ticksMs) => {
           const withSeconds = ticksMs.some((ms) => ms % 60_000 !== 0);
-          return ticksMs.map((ms) => clock(ms, withSeconds));
+          return ticksMs.map((ms) => formatTimeOfDay(ms, withSeconds));
         },
       },
       {
         ...axis,
         size: 52,
         space: 1,
-        grid: { stroke: colour('line'), width: 1 },
+        grid: { stroke: cssColourReader('line'), width: 1 },
         splits: (_, __, ground, top) => [ground, top / 2, top],
         values: (_, ticks) => ticks.map(show),
       },

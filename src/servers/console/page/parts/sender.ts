@@ -4,5 +4,8 @@ import type { TelemetrySource } from '../../../collector/records.ts';
  * Holdfast's instances are named after their service, whereas OpenTelemetry's SDKs name an instance with a
  * UUID.
  */
-export const senderOf = ({ service, instance }: Pick<TelemetrySource, 'service' | 'instance'>): string =>
+export const sourceLabelOf = ({
+  service,
+  instance,
+}: Pick<TelemetrySource, 'service' | 'instance'>): string =>
   instance.startsWith(service) ? instance : `${service} ${instance}`;

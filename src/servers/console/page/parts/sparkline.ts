@@ -5,14 +5,14 @@ import type { ServicePoint } from '../live/past.ts';
 type Scale = (value: number) => number;
 
 /** Returns the path of a line, with gaps for missing values. */
-export function lineOf(points: readonly ServicePoint[], x: Scale, y: Scale): string {
+export function sparklinePathOf(points: readonly ServicePoint[], x: Scale, y: Scale): string {
   return segmentsOf(points, x, y)
     .map((segment) => `M${segment.join('L')}`)
     .join('');
 }
 
 /** Returns the area below a line, closed separately for each segment. */
-export function areaOf(points: readonly ServicePoint[], x: Scale, y: Scale): string {
+export function sparklineAreaOf(points: readonly ServicePoint[], x: Scale, y: Scale): string {
   return segmentsOf(points, x, y)
     .map((segment) => `M${segment[0]?.[0]},${y(0)}L${segment.join('L')}V${y(0)}Z`)
     .join('');

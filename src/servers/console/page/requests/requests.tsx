@@ -1,23 +1,23 @@
 import type { TracePage } from '../../../collector/query/traces.ts';
 import { userServicesOf } from '../../core/services.ts';
 import { limits } from '../limits.ts';
-import { useCell } from '../live/cell.ts';
+import { useObservable } from '../live/cell.ts';
 import { displayedTimeMs, useDisplayedSnapshot, useShownInstances } from '../live/past.ts';
-import { usePolled } from '../live/use-response.ts';
-import { within } from '../logs/filter.ts';
-import { clock, duration } from '../parts/format.ts';
+import { usePolledResponse } from '../live/use-response.ts';
+import { withTimeRange } from '../logs/filter.ts';
+import { formatDuration, formatTimeOfDay } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { Table } from '../parts/table.tsx';
 import { usePath, useQuery, withParameter } from '../place.ts';
-import { Trace } from './trace.tsx';
+import { TraceView } from './trace.tsx';
 
 /** Lists the latest, failed or slow traces, or shows one. */
-export function Requests() {
+export function RequestsScreen() {
   const path = usePath();
   const traceId = /^\/requests\/([0-9a-f]{32})/.exec(path)?.[1];
   const isKnown = useDisplayedSnapshot() !== undefined;
-  if (traceId !== undefined) return <Trace key={traceId} traceId={traceId} />;
+  if (traceId !== undefined) return <TraceView key={traceId} traceId={traceId} />;
   if (isKnown) return <Latest />;
   return (
     <>
@@ -45,9 +45,12 @@ function Latest() {
   if (failed) filter.set('failed', 'true');
   if (error) filter.set('error', 'true');
   if (slowerMs) filter.set('durationMinMs', slowerMs);
-  const atMs = useCell(displayedTimeMs);
-  const path = `/api/telemetry/traces?${within(filter, atMs)}`;
-  const { data, trouble, isLoading } = usePolled<Pick<TracePage, 'traces'>>(path, atMs === undefined);
+  const atMs = useObservable(displayedTimeMs);
+  const path = `/api/telemetry/traces?${withTimeRange(filter, atMs)}`;
+  const { data, trouble, isLoading } = usePolledResponse<Pick<TracePage, 'traces'>>(
+    path,
+    atMs === undefined,
+  );
   const traces = data?.traces ?? [];
   return (
     <>
@@ -75,10 +78,10 @@ function Latest() {
                 <Link to={`/requests/${trace.traceId}`}>{trace.name}</Link>
               </th>
               <td>{trace.services.join(', ')}</td>
-              <td>{duration(trace.durationMs)}</td>
+              <td>{formatDuration(trace.durationMs)}</td>
               <td>{trace.spans}</td>
               <td data-bad={trace.isFailed || undefined}>{trace.errors}</td>
-              <td>{clock(trace.startMs)}</td>
+              <td>{formatTimeOfDay(trace.startMs)}</td>
             </tr>
           ))}
         </Table>

@@ -1,16 +1,16 @@
 import { useState } from 'react';
 import { useDisplayedSnapshot } from '../live/past.ts';
 import { LogList } from '../logs/log-list.tsx';
-import { useLines } from '../logs/use-lines.ts';
-import { clock, duration } from '../parts/format.ts';
+import { useLogLines } from '../logs/use-lines.ts';
+import { formatDuration, formatTimeOfDay } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
-import { senderOf } from '../parts/sender.ts';
+import { sourceLabelOf } from '../parts/sender.ts';
 import { useTrace } from './use-trace.ts';
-import { curlOf, describeInstanceChoice, type WaterfallRow, waterfallOf } from './waterfall.ts';
+import { curlCommandOf, describeInstanceChoice, type WaterfallRow, waterfallOf } from './waterfall.ts';
 
 /** Shows one trace with all its spans, attempts and log lines. */
-export function Trace({ traceId }: { readonly traceId: string }) {
+export function TraceView({ traceId }: { readonly traceId: string }) {
   const { data, trouble, isGrowing } = useTrace(traceId);
   const instances = useDisplayedSnapshot()?.tables.instances ?? {};
   if (data === undefined) {
@@ -24,12 +24,12 @@ export function Trace({ traceId }: { readonly traceId: string }) {
     );
   }
   const { rows, startMs, durationMs } = waterfallOf(data.spans);
-  const curl = curlOf(data.spans, (instance) => instances[instance]?.port);
+  const curl = curlCommandOf(data.spans, (instance) => instances[instance]?.port);
   return (
     <>
       <Heading title={rows[0]?.span.name ?? 'Request'}>
         <p className="scope">
-          {duration(durationMs)}, at {clock(startMs)}
+          {formatDuration(durationMs)}, at {formatTimeOfDay(startMs)}
           <Link to="/requests">All requests</Link>
         </p>
         {curl !== undefined && <CopyButton text={curl} />}
@@ -55,14 +55,14 @@ function SpanRow({ span, depth, afterMs, traceMs }: WaterfallRow & { readonly tr
   return (
     <li data-bad={isError || undefined} data-kind={kind}>
       <div className="what" style={{ paddingLeft: `${Math.min(depth, indentMax)}rem` }}>
-        <b>{name}</b> <span className="where">{senderOf(span)}</span>
+        <b>{name}</b> <span className="where">{sourceLabelOf(span)}</span>
         {choice !== undefined && <small className="note">{choice}</small>}
         {isError && <small className="note wrong">{statusText || 'failed'}</small>}
       </div>
       <div className="when">
         <i style={{ left: `${left}%`, width: `max(2px, ${(span.durationMs / traceMs) * 100}%)` }} />
         <span className="took" data-side={left > 70 ? 'before' : undefined} style={{ left: `${left}%` }}>
-          {duration(span.durationMs)}
+          {formatDuration(span.durationMs)}
         </span>
       </div>
       {typeof stack === 'string' && <pre className="stack">{stack}</pre>}
@@ -80,7 +80,7 @@ interface TraceLogsProps {
 function TraceLogs({ traceId, startMs, endMs, isGrowing }: TraceLogsProps) {
   const filter = `trace=${traceId}`;
   const range = `${filter}&from=${Math.floor(startMs) - 1_000}&to=${Math.ceil(endMs) + 10_000}`;
-  const { lines, isLoading } = useLines(filter, range, isGrowing);
+  const { lines, isLoading } = useLogLines(filter, range, isGrowing);
   return (
     <section>
       <h2>Logs of this trace</h2>

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react';
 import type { FoundSpan } from '../../../collector/query/traces.ts';
 import { limits } from '../limits.ts';
-import { type Loaded, useResponse } from '../live/use-response.ts';
+import { type ResponseState, useResponse } from '../live/use-response.ts';
 
 type TraceResponse = { readonly spans: readonly FoundSpan[] };
 
@@ -9,7 +9,7 @@ type TraceResponse = { readonly spans: readonly FoundSpan[] };
  * Loads the spans of a trace. Each service exports its spans about a second after they end, so the trace is
  * reloaded until then. `isGrowing` says whether more spans may still arrive.
  */
-export function useTrace(traceId: string): Loaded<TraceResponse> & { readonly isGrowing: boolean } {
+export function useTrace(traceId: string): ResponseState<TraceResponse> & { readonly isGrowing: boolean } {
   const [openedMs] = useState(Date.now);
   const [attempts, setAttempts] = useState(0);
   const loaded = useResponse<TraceResponse>(`/api/telemetry/traces/${traceId}`, attempts);

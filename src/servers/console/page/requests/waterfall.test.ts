@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { FoundSpan } from '../../../collector/query/traces.ts';
-import { curlOf, describeInstanceChoice, waterfallOf } from './waterfall.ts';
+import { curlCommandOf, describeInstanceChoice, waterfallOf } from './waterfall.ts';
 
 const span = (
   spanId: string,
@@ -63,14 +63,14 @@ it("describes an attempt's instance, balancing policy and skipped instances", ()
 it('builds a shell-safe curl command for the instance that got the request first', () => {
   const fields = { 'http.request.method': 'POST', 'url.path': "/x'; rm -rf /'" };
   const portOf = (instance: string) => (instance === 'a-1' ? 8080 : undefined);
-  expect(curlOf([span('a', undefined, 0, { fields })], portOf)).toBe(
+  expect(curlCommandOf([span('a', undefined, 0, { fields })], portOf)).toBe(
     "curl -X POST 'http://localhost:8080/x%27;%20rm%20-rf%20/%27'",
   );
   const elsewhere = { 'http.request.method': 'GET', 'url.path': '@example.com/x' };
-  expect(curlOf([span('a', undefined, 0, { fields: elsewhere })], portOf)).toBe(
+  expect(curlCommandOf([span('a', undefined, 0, { fields: elsewhere })], portOf)).toBe(
     "curl 'http://localhost:8080/@example.com/x'",
   );
   const command = { 'http.request.method': 'GET; reboot #', 'url.path': '/' };
-  expect(curlOf([span('a', undefined, 0, { fields: command })], portOf)).toBeUndefined();
-  expect(curlOf([span('a', undefined, 0, { fields, instance: 'gone' })], portOf)).toBeUndefined();
+  expect(curlCommandOf([span('a', undefined, 0, { fields: command })], portOf)).toBeUndefined();
+  expect(curlCommandOf([span('a', undefined, 0, { fields, instance: 'gone' })], portOf)).toBeUndefined();
 });

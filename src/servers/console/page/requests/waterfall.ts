@@ -54,7 +54,7 @@ export function describeInstanceChoice({ fields }: FoundSpan): string | undefine
  * Builds a curl command that repeats the request, without body and query, which traces do not record. It is
  * pasted into a shell, and any sender of traces controls its parts.
  */
-export function curlOf(
+export function curlCommandOf(
   spans: readonly FoundSpan[],
   portOf: (instance: string) => number | undefined,
 ): string | undefined {

@@ -1,15 +1,15 @@
 import { limits } from '../limits.ts';
 import { snapshotsBetween } from '../live/past.ts';
-import { count, duration, percent, rate } from '../parts/format.ts';
+import { formatCount, formatDuration, formatPercent, formatRate } from '../parts/format.ts';
 import { Table } from '../parts/table.tsx';
-import { serversOf } from './databases.ts';
-import type { GroupProps } from './replicas.ts';
+import { databaseServersOf } from './databases.ts';
+import type { ReplicaGroupProps } from './replicas.ts';
 import { SlowestStatements } from './slowest-statements.tsx';
 
 /** The servers of a service's database. */
-export function DatabaseTable({ service, replicas, shown }: GroupProps) {
+export function DatabaseTable({ service, replicas, shown }: ReplicaGroupProps) {
   const [earlier = shown] = snapshotsBetween(shown.atMs - limits.databaseReadsMs, shown.atMs);
-  const servers = serversOf(replicas, earlier.tables.instances);
+  const servers = databaseServersOf(replicas, earlier.tables.instances);
   const total = servers.reduce((sum, { reads }) => sum + reads, 0);
   const seconds = (shown.atMs - earlier.atMs) / 1_000;
   return (
@@ -22,10 +22,10 @@ export function DatabaseTable({ service, replicas, shown }: GroupProps) {
             <td data-bad={roles.some((role) => role !== 'primary' && role !== 'replica') || undefined}>
               {roles.join(', ')}
             </td>
-            <td data-bad={(lagMs ?? 0) >= limits.databaseLagMs || undefined}>{duration(lagMs)}</td>
-            <td>{lagBytes === undefined ? '–' : count(lagBytes)}</td>
-            <td>{seconds === 0 ? '–' : rate(reads / seconds)}</td>
-            <td>{total === 0 ? '–' : percent(reads / total)}</td>
+            <td data-bad={(lagMs ?? 0) >= limits.databaseLagMs || undefined}>{formatDuration(lagMs)}</td>
+            <td>{lagBytes === undefined ? '–' : formatCount(lagBytes)}</td>
+            <td>{seconds === 0 ? '–' : formatRate(reads / seconds)}</td>
+            <td>{total === 0 ? '–' : formatPercent(reads / total)}</td>
           </tr>
         ))}
       </Table>

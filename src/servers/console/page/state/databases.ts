@@ -13,7 +13,7 @@ export interface DatabaseServer {
 }
 
 /** Combines the metrics of a service's instances. `earlier` has the same instances at a previous moment. */
-export function serversOf(
+export function databaseServersOf(
   instances: readonly InstanceRow[],
   earlier: Readonly<Record<string, InstanceRow>>,
 ): DatabaseServer[] {

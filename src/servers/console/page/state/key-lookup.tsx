@@ -1,7 +1,7 @@
 import type { KeyVersion } from '../../../../storage/causal-store/index.ts';
 import type { KeyVersions } from '../../versions.ts';
-import { usePolled } from '../live/use-response.ts';
-import { clock } from '../parts/format.ts';
+import { usePolledResponse } from '../live/use-response.ts';
+import { formatTimeOfDay } from '../parts/format.ts';
 import { SearchBox } from '../parts/search-box.tsx';
 import { Table } from '../parts/table.tsx';
 import { useQuery } from '../place.ts';
@@ -26,7 +26,7 @@ export function KeyLookup({ service }: { readonly service: string }) {
 
 function Versions({ service, name }: { readonly service: string; readonly name: string }) {
   const path = `/api/versions/${encodeURIComponent(service)}?key=${encodeURIComponent(name)}`;
-  const { data, trouble } = usePolled<KeyVersions>(path);
+  const { data, trouble } = usePolledResponse<KeyVersions>(path);
   if (data === undefined) return <p className="scope">{trouble ?? 'Querying the replicas.'}</p>;
   const replicas = Object.entries(data.replicas);
   const versions = replicas.flatMap(([, replica]) =>
@@ -42,7 +42,7 @@ function Versions({ service, name }: { readonly service: string; readonly name: 
           <tr key={instance}>
             <th scope="row">{instance}</th>
             <td>{typeof replica === 'string' ? replica : <Value version={replica.version} />}</td>
-            <td>{version ? clock(version.writtenMs) : '–'}</td>
+            <td>{version ? formatTimeOfDay(version.writtenMs) : '–'}</td>
             <td data-bad={isOld || undefined}>{version ? nameOf(version) : '–'}</td>
           </tr>
         );

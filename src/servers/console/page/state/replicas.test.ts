@@ -1,18 +1,20 @@
 import { expect, it } from 'vitest';
 import type { InstanceRow } from '../../wire.ts';
-import { knownIncarnations, missingWriteCount, replicaGroupsOf, vectorOf } from './replicas.ts';
+import { knownIncarnations, missingWriteCount, replicaGroupsOf, versionVectorOf } from './replicas.ts';
 
 const replica = (instance: string, protocol: Readonly<Record<string, number>>): InstanceRow =>
   ({ service: 'kvs', instance, protocol }) as unknown as InstanceRow;
 
 it('counts a write as missing only if another replica already had it earlier', () => {
-  const earlier = [vectorOf(replica('kvs-1', { 'store.applied a:1 i1': 90, 'store.applied a:2 i2': 5 }))];
-  const now = vectorOf(replica('kvs-2', { 'store.applied a:1 i1': 88, 'store.applied a:2 i2': 7 }));
+  const earlier = [
+    versionVectorOf(replica('kvs-1', { 'store.applied a:1 i1': 90, 'store.applied a:2 i2': 5 })),
+  ];
+  const now = versionVectorOf(replica('kvs-2', { 'store.applied a:1 i1': 88, 'store.applied a:2 i2': 7 }));
   expect([missingWriteCount(now, earlier, 'a:1 i1'), missingWriteCount(now, earlier, 'a:2 i2')]).toEqual([
     2, 0,
   ]);
   // An unresponsive replica's lag is unknown, and a new incarnation starts at zero.
-  expect(missingWriteCount(vectorOf(undefined), earlier, 'a:1 i1')).toBe(0);
+  expect(missingWriteCount(versionVectorOf(undefined), earlier, 'a:1 i1')).toBe(0);
   expect(missingWriteCount(now, earlier, 'a:1 i3')).toBe(0);
 });
 
@@ -25,5 +27,9 @@ it('keeps an unresponsive replica in its group', () => {
 it('orders writer incarnations by replica, with former replicas first', () => {
   const told = { 'store.applied a:2 i1': 1, 'store.applied a:1 i2': 1, 'store.applied a:3 i0': 1 };
   const replicas = [1, 2].map((port) => ({ ...replica(`kvs-${port}`, told), port }));
-  expect(knownIncarnations(replicas.map(vectorOf), replicas)).toEqual(['a:3 i0', 'a:1 i2', 'a:2 i1']);
+  expect(knownIncarnations(replicas.map(versionVectorOf), replicas)).toEqual([
+    'a:3 i0',
+    'a:1 i2',
+    'a:2 i1',
+  ]);
 });

@@ -1,6 +1,6 @@
 import { servicesReportingMetric } from '../../core/services.ts';
 import type { InstanceRow } from '../../wire.ts';
-import type { TimedTables } from '../live/past.ts';
+import type { ConsoleSnapshot } from '../live/past.ts';
 
 /** Instances of a service that replicate the same state, according to their protocol metrics. */
 export interface ReplicaGroup {
@@ -22,12 +22,12 @@ export function replicaGroupsOf(
 }
 
 /** A group, and the snapshot in which it is shown. */
-export interface GroupProps extends ReplicaGroup {
-  readonly shown: TimedTables;
+export interface ReplicaGroupProps extends ReplicaGroup {
+  readonly shown: ConsoleSnapshot;
 }
 
 /** Names a peer by its instance if known, and otherwise by the port that distinguishes it on a machine. */
-export function nameOf(peer: string, all: readonly InstanceRow[]): string {
+export function peerNameOf(peer: string, all: readonly InstanceRow[]): string {
   const meant = all.find(
     ({ instance, port }) => peer.endsWith(`:${port}`) || instance.endsWith(`-${peer}`),
   );
@@ -45,13 +45,17 @@ export function metricByPeer(
 }
 
 /** The number of records that a replica has, by writer and incarnation. Empty while it does not respond. */
-export type Vector = ReadonlyMap<string, number>;
+export type VersionVector = ReadonlyMap<string, number>;
 
-export const vectorOf = (replica: InstanceRow | undefined): Vector =>
+export const versionVectorOf = (replica: InstanceRow | undefined): VersionVector =>
   new Map(replica === undefined ? [] : metricByPeer(replica, 'store.applied'));
 
 /** Counts the writes of an incarnation that some replica had earlier, and this one still lacks. */
-export function missingWriteCount(vector: Vector, earlier: readonly Vector[], incarnation: string): number {
+export function missingWriteCount(
+  vector: VersionVector,
+  earlier: readonly VersionVector[],
+  incarnation: string,
+): number {
   if (vector.size === 0) return 0;
   return Math.max(
     0,
@@ -60,13 +64,16 @@ export function missingWriteCount(vector: Vector, earlier: readonly Vector[], in
 }
 
 /** Names the replica of an incarnation such as `127.0.0.1:8090 4f1c`. */
-export const writerOf = (incarnation: string, all: readonly InstanceRow[]): string =>
-  nameOf(incarnation.split(' ')[0] ?? '', all);
+export const replicaNameOf = (incarnation: string, all: readonly InstanceRow[]): string =>
+  peerNameOf(incarnation.split(' ')[0] ?? '', all);
 
 /** Returns all incarnations that any replica knows, ordered by the replica that they belong to. */
-export function knownIncarnations(vectors: readonly Vector[], all: readonly InstanceRow[]): string[] {
+export function knownIncarnations(
+  vectors: readonly VersionVector[],
+  all: readonly InstanceRow[],
+): string[] {
   const placeOf = (incarnation: string): number =>
-    all.findIndex(({ instance }) => instance === writerOf(incarnation, all));
+    all.findIndex(({ instance }) => instance === replicaNameOf(incarnation, all));
   const incarnations = new Set(vectors.flatMap((vector) => [...vector.keys()]));
   return [...incarnations].toSorted().toSorted((a, b) => placeOf(a) - placeOf(b));
 }

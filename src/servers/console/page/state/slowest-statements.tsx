@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import type { StatementList } from '../../statements.ts';
-import { usePolled } from '../live/use-response.ts';
-import { count, duration } from '../parts/format.ts';
+import { usePolledResponse } from '../live/use-response.ts';
+import { formatCount, formatDuration } from '../parts/format.ts';
 import { Table } from '../parts/table.tsx';
 
 /** The instances are queried only while the list is open. */
@@ -16,17 +16,19 @@ export function SlowestStatements({ service }: { readonly service: string }) {
 }
 
 function Statements({ service }: { readonly service: string }) {
-  const { data = [], trouble } = usePolled<StatementList>(`/api/statements/${encodeURIComponent(service)}`);
+  const { data = [], trouble } = usePolledResponse<StatementList>(
+    `/api/statements/${encodeURIComponent(service)}`,
+  );
   if (trouble !== undefined) return <p>{trouble}</p>;
   return (
     <Table data-numeric columns={['Statement', 'Executions', 'Mean', 'Longest', 'Total']}>
       {data.map(({ statement, ...times }) => (
         <tr key={statement}>
           <th scope="row">{statement}</th>
-          <td>{count(times.count)}</td>
-          <td>{duration(times.totalMs / times.count)}</td>
-          <td>{duration(times.maxMs)}</td>
-          <td>{duration(times.totalMs)}</td>
+          <td>{formatCount(times.count)}</td>
+          <td>{formatDuration(times.totalMs / times.count)}</td>
+          <td>{formatDuration(times.maxMs)}</td>
+          <td>{formatDuration(times.totalMs)}</td>
         </tr>
       ))}
     </Table>

@@ -1,7 +1,7 @@
 import type { InstanceRow } from '../../wire.ts';
 import { limits } from '../limits.ts';
-import { useCell } from '../live/cell.ts';
-import type { TimedTables } from '../live/past.ts';
+import { useObservable } from '../live/cell.ts';
+import type { ConsoleSnapshot } from '../live/past.ts';
 import {
   displayedTimeMs,
   historyStartMs,
@@ -10,14 +10,14 @@ import {
   useShownInstances,
 } from '../live/past.ts';
 import { Chart } from '../parts/chart.tsx';
-import { count } from '../parts/format.ts';
+import { formatCount } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
-import { Dot, healthOf } from '../parts/health.tsx';
+import { HealthDot, healthOf } from '../parts/health.tsx';
 import { Table } from '../parts/table.tsx';
 import { DatabaseTable } from './database-table.tsx';
 import { KeyLookup } from './key-lookup.tsx';
-import { type GroupProps, metricByPeer, nameOf, replicaGroupsOf } from './replicas.ts';
-import { Vectors } from './vectors.tsx';
+import { metricByPeer, peerNameOf, type ReplicaGroupProps, replicaGroupsOf } from './replicas.ts';
+import { VersionVectorTable } from './vectors.tsx';
 
 type Column = readonly [title: string, read: (replica: InstanceRow) => string];
 
@@ -26,7 +26,7 @@ const metric =
   (name: string, none?: number) =>
   ({ protocol, isSilent }: InstanceRow): string => {
     const value = protocol[name] ?? (isSilent ? undefined : none);
-    return value === undefined ? '–' : count(value);
+    return value === undefined ? '–' : formatCount(value);
   };
 
 const roleOf = ({ protocol }: InstanceRow): string => {
@@ -39,11 +39,11 @@ const lags =
   (replica: InstanceRow): string => {
     const behind = metricByPeer(replica, name).filter(([, value]) => value > 0);
     if (behind.length === 0) return replica.isSilent ? '–' : 'none';
-    return behind.map(([peer, by]) => `${nameOf(peer, all)} by ${count(by)}`).join(', ');
+    return behind.map(([peer, by]) => `${peerNameOf(peer, all)} by ${formatCount(by)}`).join(', ');
   };
 
 /** Shows the replicated state of services, and each replica's progress. */
-export function State() {
+export function ReplicatedStateScreen() {
   const shown = useDisplayedSnapshot();
   const instances = useShownInstances();
   const logs = replicaGroupsOf(instances, 'log');
@@ -65,8 +65,8 @@ export function State() {
 const livePeers = ({ protocol }: InstanceRow): string =>
   `${protocol['store.live'] ?? '–'} of ${protocol['store.members'] ?? '–'}`;
 
-function CausalStore({ service, replicas, shown }: GroupProps) {
-  const isLive = useCell(displayedTimeMs) === undefined;
+function CausalStore({ service, replicas, shown }: ReplicaGroupProps) {
+  const isLive = useObservable(displayedTimeMs) === undefined;
   return (
     <section className="replicas">
       <h2>{service}: causal store</h2>
@@ -81,17 +81,17 @@ function CausalStore({ service, replicas, shown }: GroupProps) {
           ['Waiting requests', metric('store.waiting')],
         ]}
       />
-      <Vectors service={service} replicas={replicas} shown={shown} />
+      <VersionVectorTable service={service} replicas={replicas} shown={shown} />
       {isLive && <KeyLookup service={service} />}
     </section>
   );
 }
 
-function ReplicatedLog({ service, replicas, shown }: GroupProps) {
+function ReplicatedLog({ service, replicas, shown }: ReplicaGroupProps) {
   const { atMs: toMs, tables } = shown;
   const fromMs = historyStartMs(toMs, limits.pastMs);
   const moments = [...snapshotsBetween(fromMs, toMs), shown];
-  const termAt = ({ tables: { instances } }: TimedTables): number | null => {
+  const termAt = ({ tables: { instances } }: ConsoleSnapshot): number | null => {
     const terms = replicas.flatMap(({ instance }) => instances[instance]?.protocol['log.term'] ?? []);
     return terms.length === 0 ? null : Math.max(...terms);
   };
@@ -117,7 +117,7 @@ function ReplicatedLog({ service, replicas, shown }: GroupProps) {
         marks={Object.values(tables.marks)}
         fromMs={fromMs}
         toMs={toMs}
-        show={(term) => (Number.isInteger(term) ? count(term) : '')}
+        show={(term) => (Number.isInteger(term) ? formatCount(term) : '')}
         topMin={4}
         height={110}
       />
@@ -137,7 +137,7 @@ function ReplicaTable({ replicas, atMs, columns }: ReplicaTableProps) {
       {replicas.map((replica) => (
         <tr key={replica.instance}>
           <th scope="row">
-            <Dot health={healthOf(replica, atMs)} /> {replica.instance}
+            <HealthDot health={healthOf(replica, atMs)} /> {replica.instance}
           </th>
           {columns.map(([title, read]) => (
             <td key={title}>{read(replica)}</td>

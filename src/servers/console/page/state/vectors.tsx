@@ -1,12 +1,12 @@
 import { snapshotsBetween } from '../live/past.ts';
-import { count } from '../parts/format.ts';
+import { formatCount } from '../parts/format.ts';
 import {
-  type GroupProps,
   knownIncarnations,
   missingWriteCount,
-  type Vector,
-  vectorOf,
-  writerOf,
+  type ReplicaGroupProps,
+  replicaNameOf,
+  type VersionVector,
+  versionVectorOf,
 } from './replicas.ts';
 
 /** A write that one replica had this long ago, and another still lacks, is no longer in flight. */
@@ -18,11 +18,11 @@ const lookBackMs = 20_000;
  * The version vectors of a causal store: how many writes of each incarnation each replica has. Instances are
  * scraped one after another, so very recent writes do not count as missing.
  */
-export function Vectors({ replicas, shown }: GroupProps) {
+export function VersionVectorTable({ replicas, shown }: ReplicaGroupProps) {
   const before = snapshotsBetween(shown.atMs - lookBackMs, shown.atMs - inFlightMs).at(-1);
-  const all = replicas.map(vectorOf);
+  const all = replicas.map(versionVectorOf);
   const incarnations = knownIncarnations(all, replicas);
-  const earlier = replicas.map(({ instance }) => vectorOf(before?.tables.instances[instance]));
+  const earlier = replicas.map(({ instance }) => versionVectorOf(before?.tables.instances[instance]));
   if (incarnations.length === 0) return null;
   return (
     <div className="wide">
@@ -32,7 +32,7 @@ export function Vectors({ replicas, shown }: GroupProps) {
             <th scope="col">Version vector, by origin</th>
             {incarnations.map((incarnation) => (
               <th key={incarnation} scope="col" title={`incarnation ${incarnation.split(' ')[1]}`}>
-                {writerOf(incarnation, replicas)}
+                {replicaNameOf(incarnation, replicas)}
               </th>
             ))}
             <th scope="col">Missing writes</th>
@@ -40,7 +40,7 @@ export function Vectors({ replicas, shown }: GroupProps) {
         </thead>
         <tbody>
           {replicas.map(({ instance }, index) => {
-            const vector: Vector = all[index] ?? new Map();
+            const vector: VersionVector = all[index] ?? new Map();
             const missing = incarnations.reduce(
               (sum, incarnation) => sum + missingWriteCount(vector, earlier, incarnation),
               0,
@@ -53,11 +53,11 @@ export function Vectors({ replicas, shown }: GroupProps) {
                     key={incarnation}
                     data-bad={missingWriteCount(vector, earlier, incarnation) > 0 || undefined}
                   >
-                    {vector.has(incarnation) ? count(vector.get(incarnation) ?? 0) : '–'}
+                    {vector.has(incarnation) ? formatCount(vector.get(incarnation) ?? 0) : '–'}
                   </td>
                 ))}
                 <td data-bad={missing > 0 || undefined}>
-                  {vector.size === 0 ? 'not responding' : missing === 0 ? 'none' : count(missing)}
+                  {vector.size === 0 ? 'not responding' : missing === 0 ? 'none' : formatCount(missing)}
                 </td>
               </tr>
             );

@@ -1,5 +1,5 @@
 import type { Edge, EdgeProps } from '@xyflow/react';
-import { duration, percent, rate } from '../parts/format.ts';
+import { formatDuration, formatPercent, formatRate } from '../parts/format.ts';
 import type { PlacedEdge } from './layout.ts';
 
 export type CallEdge = Edge & { readonly data: { readonly placed: PlacedEdge } };
@@ -28,8 +28,8 @@ export function CallLine(props: EdgeProps<CallEdge>) {
       <path className="tip" d={`M${toX - 6} ${toY - 4}l6 4l-6 4`} />
       {perS > 0 && (
         <text x={toX - 10} y={toY - 6} textAnchor="end">
-          {rate(perS)}/s{p99Ms === null ? '' : ` · ${duration(p99Ms)}`}
-          {errorShare > 0 && <tspan className="wrong"> · {percent(errorShare)}</tspan>}
+          {formatRate(perS)}/s{p99Ms === null ? '' : ` · ${formatDuration(p99Ms)}`}
+          {errorShare > 0 && <tspan className="wrong"> · {formatPercent(errorShare)}</tspan>}
         </text>
       )}
     </g>

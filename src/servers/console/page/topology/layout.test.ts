@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { must } from '../../../../foundation/std/index.ts';
 import type { EdgeRow, InstanceRow } from '../../wire.ts';
-import { layOut, nodeWidth } from './layout.ts';
+import { layOutMap, nodeWidth } from './layout.ts';
 
 const instances = (...services: string[]) =>
   services.map((service) => ({ service, instance: `${service}-1` }) as InstanceRow);
@@ -13,7 +13,7 @@ const edges = (...pairs: string[]) =>
 
 /** Returns the column and vertical position of each service. */
 function places(services: readonly string[], pairs: readonly string[]) {
-  const { nodes } = layOut(instances(...services), edges(...pairs), 1_200);
+  const { nodes } = layOutMap(instances(...services), edges(...pairs), 1_200);
   const xs = [...new Set(nodes.map(({ x }) => x))].toSorted((a, b) => a - b);
   return Object.fromEntries(nodes.map(({ service, x, y }) => [service, [xs.indexOf(x), y]]));
 }
@@ -39,7 +39,7 @@ it('lays out cyclic calls, and ignores edges to unknown services', () => {
 });
 
 it("routes an edge that skips a column below that column's nodes", () => {
-  const { nodes, edges: placed } = layOut(instances('a', 'b', 'c'), edges('a>b', 'b>c', 'a>c'), 1_200);
+  const { nodes, edges: placed } = layOutMap(instances('a', 'b', 'c'), edges('a>b', 'b>c', 'a>c'), 1_200);
   const [, , past] = placed;
   const { x, y, height } = must(nodes[1], 'what stands between');
   expect(past?.below?.y).toBeGreaterThan(y + height);

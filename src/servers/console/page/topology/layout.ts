@@ -2,7 +2,7 @@ import { servicesOf } from '../../core/services.ts';
 import type { EdgeRow, InstanceRow } from '../../wire.ts';
 
 /** The positions on the map, in pixels. Callers are to the left of the services they call. */
-export interface Layout {
+export interface MapLayout {
   readonly nodes: readonly PlacedNode[];
   readonly edges: readonly PlacedEdge[];
   readonly width: number;
@@ -36,11 +36,11 @@ const gapMin = 118;
  * Services that are connected by calls, not counting the gateway, share a horizontal band. Within it, each is
  * one column to the right of its rightmost caller.
  */
-export function layOut(
+export function layOutMap(
   instances: readonly InstanceRow[],
   edges: readonly EdgeRow[],
   width: number,
-): Layout {
+): MapLayout {
   const services = servicesOf(instances);
   const known = edges.filter(
     ({ caller, service }) => caller !== service && services.includes(caller) && services.includes(service),

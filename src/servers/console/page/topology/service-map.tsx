@@ -2,17 +2,17 @@ import { Controls, MiniMap, ReactFlow, type Viewport } from '@xyflow/react';
 import { type FocusEvent, useEffect, useEffectEvent, useMemo, useState } from 'react';
 import { isPlatformServer } from '../../core/services.ts';
 import { limits } from '../limits.ts';
-import type { TimedTables } from '../live/past.ts';
+import type { ConsoleSnapshot } from '../live/past.ts';
 import { healthOf } from '../parts/health.tsx';
 import { type Size, useSize } from '../parts/size.ts';
 import { type CallEdge, CallLine } from './call-edge.tsx';
-import { layOut, nodeWidth } from './layout.ts';
-import { ServiceBox, type ServiceNode, stateOf } from './service-node.tsx';
+import { layOutMap, nodeWidth } from './layout.ts';
+import { ServiceBox, type ServiceNode, serviceHealthOf } from './service-node.tsx';
 
 const nodeTypes = { service: ServiceBox };
 const edgeTypes = { call: CallLine };
 const colours = { well: 'var(--second)', hurt: 'var(--poor)', gone: 'var(--bad)' };
-const colourOf = ({ data }: ServiceNode): string => colours[stateOf(data)];
+const colourOf = ({ data }: ServiceNode): string => colours[serviceHealthOf(data)];
 
 /** Space for the outline of a node at the edge of the map. */
 const margin = 4;
@@ -31,7 +31,7 @@ const readOnly = {
 };
 
 interface ServiceMapProps {
-  readonly shown: TimedTables;
+  readonly shown: ConsoleSnapshot;
   readonly chosen: string | undefined;
 }
 
@@ -79,13 +79,13 @@ export function ServiceMap({ shown, chosen }: ServiceMapProps) {
   );
 }
 
-function graphOf({ tables, atMs }: TimedTables, chosen: string | undefined, room: Size) {
+function graphOf({ tables, atMs }: ConsoleSnapshot, chosen: string | undefined, room: Size) {
   const width = room.width - 2 * margin;
   const height = room.height - 2 * margin;
   const calls = Object.values(tables.edges);
   const callsBy = Map.groupBy(calls, ({ caller }) => caller);
   const rows = Object.values(tables.instances).filter((row) => !isPlatformServer(row));
-  const layout = layOut(rows, calls, width);
+  const layout = layOutMap(rows, calls, width);
   // Nodes are sorted so that the tab order is the reading order.
   const nodes = layout.nodes
     .toSorted((a, b) => a.y - b.y || a.x - b.x)

@@ -1,7 +1,7 @@
 import { Handle, type Node, type NodeProps, Position } from '@xyflow/react';
 import type { EdgeRow, ServiceRow } from '../../wire.ts';
-import { duration, errorRate, rate } from '../parts/format.ts';
-import { Dot, type Health, healthLabel } from '../parts/health.tsx';
+import { formatDuration, formatErrorRate, formatRate } from '../parts/format.ts';
+import { type Health, HealthDot, healthLabel } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
 import { withParameter } from '../place.ts';
 
@@ -16,7 +16,7 @@ export type ServiceNode = Node<{
 const readyOf = ({ healths }: ServiceNode['data']): number =>
   healths.filter(({ health }) => health === 'ready').length;
 
-export function stateOf(data: ServiceNode['data']): 'well' | 'hurt' | 'gone' {
+export function serviceHealthOf(data: ServiceNode['data']): 'well' | 'hurt' | 'gone' {
   const ready = readyOf(data);
   return ready === data.healths.length ? 'well' : ready === 0 ? 'gone' : 'hurt';
 }
@@ -28,21 +28,21 @@ export function ServiceBox({ id: service, data }: NodeProps<ServiceNode>) {
     <Link
       to={withParameter('service', isChosen ? undefined : service)}
       className="node"
-      data-state={stateOf(data)}
+      data-state={serviceHealthOf(data)}
       aria-current={isChosen || undefined}
     >
       <Handle type="target" position={Position.Left} isConnectable={false} />
       <Handle type="source" position={Position.Right} isConnectable={false} />
       <strong>{service}</strong>
       <span className="load">
-        {row?.perS == null ? '–' : `${rate(row.perS)}/s`}
-        {row?.p99Ms != null && ` · ${duration(row.p99Ms)}`}
-        {!!row?.errorsPerS && <b className="wrong"> · {errorRate(row)}</b>}
+        {row?.perS == null ? '–' : `${formatRate(row.perS)}/s`}
+        {row?.p99Ms != null && ` · ${formatDuration(row.p99Ms)}`}
+        {!!row?.errorsPerS && <b className="wrong"> · {formatErrorRate(row)}</b>}
       </span>
       <span className="dots">
         {healths.map(({ name, health }) => (
           <span key={name} title={`${name}: ${healthLabel(health)}`}>
-            <Dot health={health} />
+            <HealthDot health={health} />
           </span>
         ))}
       </span>
@@ -51,7 +51,7 @@ export function ServiceBox({ id: service, data }: NodeProps<ServiceNode>) {
         {healths.flatMap(({ name, health }) =>
           health === 'ready' ? [] : `${name} is ${healthLabel(health)}. `,
         )}
-        {calls.map((edge) => `Calls ${edge.service} at ${rate(edge.perS)} requests/s. `)}
+        {calls.map((edge) => `Calls ${edge.service} at ${formatRate(edge.perS)} requests/s. `)}
       </span>
     </Link>
   );

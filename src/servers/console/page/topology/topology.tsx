@@ -2,13 +2,13 @@ import { isPlatformServer } from '../../core/services.ts';
 import { InstanceTable } from '../instances/instance-table.tsx';
 import { useDisplayedSnapshot, useShownInstances } from '../live/past.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
-import { Dot, healthLabel, healthOf, healthStates } from '../parts/health.tsx';
+import { HealthDot, healthLabel, healthOf, healthStates } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
 import { useQuery, withParameter } from '../place.ts';
 import { ServiceMap } from './service-map.tsx';
 
 /** The screen with the service map. */
-export function Topology() {
+export function TopologyScreen() {
   const shown = useDisplayedSnapshot();
   const chosen = useQuery().get('service') ?? undefined;
   const atMs = shown?.atMs ?? 0;
@@ -28,7 +28,7 @@ export function Topology() {
         <p className="servants">
           {platform.map((row) => (
             <Link key={row.instance} to={withParameter('service', row.service)}>
-              <Dot health={healthOf(row, atMs)} /> {row.instance}
+              <HealthDot health={healthOf(row, atMs)} /> {row.instance}
               <span className="unseen"> {healthLabel(healthOf(row, atMs))}</span>
             </Link>
           ))}
@@ -57,7 +57,7 @@ function Legend() {
     <p className="legend">
       {healthStates.map((health) => (
         <span key={health}>
-          <Dot health={health} /> {healthLabel(health)}
+          <HealthDot health={health} /> {healthLabel(health)}
         </span>
       ))}
       <span>labels: requests/s, p99 latency, error rate</span>

@@ -10,7 +10,7 @@ export const pathOfSaga = (service: string, id: string): string =>
   `/transactions?${new URLSearchParams({ service, id })}`;
 
 /** The progress of each step that has children, with some of them and their own children. */
-export function ChildTree({ saga, service }: TreeProps) {
+export function ChildSagaTree({ saga, service }: TreeProps) {
   return saga.steps.map(
     ({ name, children }) =>
       children && <StepChildren key={name} step={name} progress={children} service={service} />,
@@ -38,7 +38,7 @@ function StepChildren(props: {
               {child.name} #{child.parent?.position}
             </Link>{' '}
             {child.state}. {child.cause}
-            <ChildTree saga={child} service={service} />
+            <ChildSagaTree saga={child} service={service} />
           </li>
         ))}
         {shown.length < total && <li>and {total - shown.length} more</li>}

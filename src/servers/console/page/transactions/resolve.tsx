@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { post } from '../live/act.ts';
+import { postAction } from '../live/act.ts';
 
 export interface OperatorAction {
   readonly label: string;
@@ -8,10 +8,10 @@ export interface OperatorAction {
 }
 
 /** An operator's decision, which cannot be undone and so needs a reason. */
-export function Resolve({ choices }: { readonly choices: readonly OperatorAction[] }) {
+export function ResolveTransactionForm({ choices }: { readonly choices: readonly OperatorAction[] }) {
   const [reason, setReason] = useState('');
   const act = async ({ path, body }: OperatorAction): Promise<void> => {
-    const response = await post(path, { ...body, reason }, 'The decision is recorded.');
+    const response = await postAction(path, { ...body, reason }, 'The decision is recorded.');
     if (response !== undefined) setReason('');
   };
   return (

@@ -1,15 +1,15 @@
 import { useState } from 'react';
 import type { TransactionDetails } from '../../../../application/transactions/index.ts';
 import type { ListedTransaction, TransactionList } from '../../transactions.ts';
-import { post } from '../live/act.ts';
-import { usePolled } from '../live/use-response.ts';
-import { dateAndTime } from '../parts/format.ts';
+import { postAction } from '../live/act.ts';
+import { usePolledResponse } from '../live/use-response.ts';
+import { formatDateAndTime } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { Table } from '../parts/table.tsx';
 import { goTo, useQuery, withParameter } from '../place.ts';
-import { ChildTree, pathOfSaga } from './children.tsx';
-import { Resolve } from './resolve.tsx';
+import { ChildSagaTree, pathOfSaga } from './children.tsx';
+import { ResolveTransactionForm } from './resolve.tsx';
 
 const states = ['stuck', 'running', 'waiting', 'compensating', 'committed', 'aborted', 'abandoned'];
 
@@ -17,12 +17,12 @@ const states = ['stuck', 'running', 'waiting', 'compensating', 'committed', 'abo
 const lockAgeMsMin = 3_000;
 
 /** The transactions of all coordinators, stuck ones first, and the steps of the chosen one. */
-export function Transactions() {
+export function TransactionsScreen() {
   const query = useQuery();
   const state = query.get('state') ?? '';
   const id = query.get('id');
   const service = query.get('service');
-  const { data, trouble } = usePolled<TransactionList>(
+  const { data, trouble } = usePolledResponse<TransactionList>(
     `/api/transactions?${new URLSearchParams({ state })}`,
   );
   return (
@@ -64,8 +64,8 @@ function Held({ id, service, keyCount, sinceMs }: TransactionList['locks'][numbe
   return (
     <section className="transaction" aria-label={`Locks of ${id} at ${service}`}>
       <p>
-        <code>{id}</code> has locked {keyCount} of the keys of {service} since {dateAndTime(sinceMs)}. Give
-        all its participants the same outcome.{' '}
+        <code>{id}</code> has locked {keyCount} of the keys of {service} since {formatDateAndTime(sinceMs)}.
+        Give all its participants the same outcome.{' '}
         <label>
           <input
             type="checkbox"
@@ -75,7 +75,7 @@ function Held({ id, service, keyCount, sinceMs }: TransactionList['locks'][numbe
           Skip the handler
         </label>
       </p>
-      <Resolve choices={choices} />
+      <ResolveTransactionForm choices={choices} />
     </section>
   );
 }
@@ -99,7 +99,7 @@ function List({ transactions }: Pick<TransactionList, 'transactions'>) {
           <td data-bad={state === 'stuck' || undefined}>{state}</td>
           <td>{kind}</td>
           <td>{service}</td>
-          <td>{dateAndTime(createdMs)}</td>
+          <td>{formatDateAndTime(createdMs)}</td>
           <td>
             {steps.find((step) => /^(running|waiting|compensating|prepared)$/.test(step.state))?.name ??
               '–'}
@@ -120,20 +120,20 @@ function Resolutions({ details, path }: { readonly details: TransactionDetails; 
     <>
       {resolutions.map(({ action, step, reason, atMs }) => (
         <p key={`${action} ${step}`}>
-          An operator chose {action} for {step} at {dateAndTime(atMs)}: {reason}
+          An operator chose {action} for {step} at {formatDateAndTime(atMs)}: {reason}
         </p>
       ))}
-      {step !== undefined && <Resolve choices={choices} />}
+      {step !== undefined && <ResolveTransactionForm choices={choices} />}
     </>
   );
 }
 
 function Chosen({ id, service }: Pick<ListedTransaction, 'id' | 'service'>) {
   const path = `/api/transactions/${encodeURIComponent(service)}/${encodeURIComponent(id)}`;
-  const { data, trouble } = usePolled<TransactionDetails>(path);
+  const { data, trouble } = usePolledResponse<TransactionDetails>(path);
   if (data === undefined) return trouble === undefined ? null : <EmptyState title={trouble} />;
   const { name, state, decision, cause, nextMs, traceId, mayCancel, mayRetry, steps } = data;
-  const act = (action: string, text: string) => () => post(`${path}/${action}`, {}, text);
+  const act = (action: string, text: string) => () => postAction(`${path}/${action}`, {}, text);
   return (
     <section className="transaction" aria-label="Selected transaction">
       <h2>
@@ -142,7 +142,7 @@ function Chosen({ id, service }: Pick<ListedTransaction, 'id' | 'service'>) {
       <p>
         State: {state}
         {state === 'stuck' && decision !== undefined && ` after the decision to ${decision}`}. {cause}{' '}
-        {nextMs !== undefined && `Resumes at ${dateAndTime(nextMs)}. `}
+        {nextMs !== undefined && `Resumes at ${formatDateAndTime(nextMs)}. `}
         {traceId !== undefined && <Link to={`/requests/${traceId}`}>View trace</Link>}{' '}
         {data.parent !== undefined && <Link to={pathOfSaga(service, data.parent.id)}>View parent</Link>}
       </p>
@@ -170,7 +170,7 @@ function Chosen({ id, service }: Pick<ListedTransaction, 'id' | 'service'>) {
           </tr>
         ))}
       </Table>
-      <ChildTree saga={data} service={service} />
+      <ChildSagaTree saga={data} service={service} />
     </section>
   );
 }

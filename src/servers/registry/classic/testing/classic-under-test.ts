@@ -3,13 +3,13 @@ import type { AddressInfo } from 'node:net';
 import { startService, type Variables } from '../../../../application/service/index.ts';
 import { createLogger } from '../../../../foundation/telemetry/index.ts';
 import { registryService } from '../../service.ts';
-import { host, type RegistryResponse, RegistryUnderTest } from '../../testing/registry-under-test.ts';
+import { type RegistryResponse, RegistryUnderTest, testHost } from '../../testing/registry-under-test.ts';
 
 /** A registry in this process, started with the environment given, on a free port. */
 export async function startRegistry(env: Variables): Promise<RegistryUnderTest> {
   const logged: string[] = [];
   const service = await startService(registryService({ warmingMs: 0 }), {
-    host,
+    host: testHost,
     env: { PORT: '0', ...env },
     log: createLogger({ format: 'text', level: 'info', write: (line) => logged.push(line) }),
   });
@@ -18,7 +18,7 @@ export async function startRegistry(env: Variables): Promise<RegistryUnderTest> 
 
 /** What is listed of a service. */
 // biome-ignore lint/suspicious/noExplicitAny: tests look into instances of any shape
-export async function listed(registry: RegistryUnderTest, service: string): Promise<any[]> {
+export async function listedInstances(registry: RegistryUnderTest, service: string): Promise<any[]> {
   return (await registry.ask('GET', `/v1/services/${service}`)).body.instances;
 }
 

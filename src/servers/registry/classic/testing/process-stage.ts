@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { ProbedServer } from './classic-under-test.ts';
-import { testsWithStage } from './on-stage.ts';
+import { testsWithFixture } from './on-stage.ts';
 import { SpawnedRegistry } from './spawned-registry.ts';
 
 /** The processes of one test. Each test has its own, so that tests can run concurrently. */
-export class ProcessStage {
+export class ProcessFixture {
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-classic-'));
   readonly #registries: SpawnedRegistry[] = [];
   readonly #servers: ProbedServer[] = [];
@@ -36,4 +36,4 @@ export class ProcessStage {
   }
 }
 
-export const testWithProcesses = testsWithStage(() => new ProcessStage());
+export const testWithProcesses = testsWithFixture(() => new ProcessFixture());

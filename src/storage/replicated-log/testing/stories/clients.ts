@@ -1,11 +1,11 @@
 import { CoreNetwork } from '../core-network.ts';
-import { Story } from '../story.ts';
+import { AnnotatedRun } from '../story.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
-export function read(): string {
+export function linearizableReadExample(): string {
   const network = CoreNetwork.ready(three);
-  const story = new Story(network, 'A read is confirmed by a heartbeat');
+  const story = new AnnotatedRun(network, 'A read is confirmed by a heartbeat');
   story.elect('r3');
   network.propose('r3', 'x');
   story.settle();
@@ -33,9 +33,9 @@ export function read(): string {
   return story.text;
 }
 
-export function retry(): string {
+export function clientRetryExample(): string {
   const network = CoreNetwork.ready(three);
-  const story = new Story(network, 'A command that is proposed again takes effect once');
+  const story = new AnnotatedRun(network, 'A command that is proposed again takes effect once');
   story.elect('r3');
   network.settle();
   story.say(

@@ -1,11 +1,11 @@
 import { CoreNetwork } from '../core-network.ts';
-import { Story } from '../story.ts';
+import { AnnotatedRun } from '../story.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
-export function wipedDisk(): string {
+export function wipedDiskExample(): string {
   const network = CoreNetwork.ready(three);
-  const story = new Story(network, 'A replica with a new disk asks before it votes');
+  const story = new AnnotatedRun(network, 'A replica with a new disk asks before it votes');
   story.elect('r3');
   network.cut('r1', 'r3');
   network.cut('r1', 'r2');
@@ -43,9 +43,9 @@ export function wipedDisk(): string {
   return story.text;
 }
 
-export function tornTails(): string {
+export function tornWritesExample(): string {
   const network = CoreNetwork.ready(three);
-  const story = new Story(network, 'The power fails, and two of three journals have a torn end');
+  const story = new AnnotatedRun(network, 'The power fails, and two of three journals have a torn end');
   story.elect('r3');
   network.propose('r3', 'x');
   story.settle();

@@ -1,11 +1,11 @@
 import { CoreNetwork } from '../core-network.ts';
-import { Story } from '../story.ts';
+import { AnnotatedRun } from '../story.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
-export function preVote(): string {
+export function preVoteExample(): string {
   const network = CoreNetwork.ready(three);
-  const story = new Story(network, 'Who is cut off does not unseat a leader that others hear');
+  const story = new AnnotatedRun(network, 'Who is cut off does not unseat a leader that others hear');
   story.elect('r3', true);
   story.settle();
   story.say(
@@ -28,11 +28,14 @@ export function preVote(): string {
   return story.text;
 }
 
-export function handover(): string {
+export function leadershipTransferExample(): string {
   const begun = [{ kind: 'ballot', ballot: { term: 1, vote: undefined } }] as const;
   const options = { recallPatienceMs: 0, journals: { r1: begun, r2: begun, r3: begun } };
   const network = CoreNetwork.ready(three, options, ['r1', 'r2']);
-  const story = new Story(network, 'The lead goes to the highest id, when it has kept up for a while');
+  const story = new AnnotatedRun(
+    network,
+    'The lead goes to the highest id, when it has kept up for a while',
+  );
   story.elect('r2');
   network.propose('r2', 'x');
   story.settle();
@@ -58,9 +61,9 @@ export function handover(): string {
   return story.text;
 }
 
-export function learner(): string {
+export function learnerExample(): string {
   const network = CoreNetwork.ready(three);
-  const story = new Story(network, 'A new member learns first, then votes');
+  const story = new AnnotatedRun(network, 'A new member learns first, then votes');
   story.elect('r3');
   network.propose('r3', 'x');
   story.settle();

@@ -1,13 +1,13 @@
 import type { LogRecord } from '../../records.ts';
 import { CoreNetwork } from '../core-network.ts';
-import { entries } from '../entries.ts';
-import { Story } from '../story.ts';
+import { parseEntries } from '../entries.ts';
+import { AnnotatedRun } from '../story.ts';
 
 /** Returns a journal with this current term and log. */
 function journal(term: number, log: string): readonly LogRecord[] {
   return [
     { kind: 'ballot', ballot: { term, vote: undefined } },
-    { kind: 'entries', first: 1, entries: entries(log) },
+    { kind: 'entries', first: 1, entries: parseEntries(log) },
   ];
 }
 
@@ -21,7 +21,7 @@ const lessons: Readonly<Record<string, string>> = {
   f: 'f has led twice, and nobody has heard of it. A whole term is passed over at a time, not an entry.',
 };
 
-export function figure7(): string {
+export function raftFigure7Example(): string {
   const journals = {
     a: journal(6, '1 1 1 4 4 5 5 6 6'),
     b: journal(4, '1 1 1 4'),
@@ -32,7 +32,7 @@ export function figure7(): string {
     leader: journal(7, '1 1 1 4 4 5 5 6 6 6'),
   };
   const network = CoreNetwork.ready(Object.keys(journals), { journals });
-  const story = new Story(network, 'A leader brings every log in line (Raft, figure 7)');
+  const story = new AnnotatedRun(network, 'A leader brings every log in line (Raft, figure 7)');
   story.say(
     'The logs of figure 7 in the Raft paper, as they would stand in journals. Each number is an entry:',
     'the term in which a leader has made it. 6/10 is the entry of term 6 at index 10. What stands before',
@@ -75,8 +75,8 @@ function untilCounted(): CoreNetwork {
   return CoreNetwork.ready(Object.keys(journals), options, ['S1', 'S2', 'S3', 'S4']);
 }
 
-export function figure8(): string {
-  const story = new Story(
+export function raftFigure8Example(): string {
+  const story = new AnnotatedRun(
     untilCounted(),
     'An entry of an old term is not committed by counting (Raft, figure 8)',
   );

@@ -1,12 +1,12 @@
 import { digestOf } from '../../digest.ts';
-import { Book } from '../book.ts';
-import { decodeStanding, encodeCommand } from '../commands.ts';
+import { OrderBook } from '../book.ts';
+import { decodeRequestState, encodeCommand } from '../commands.ts';
 import type { CatalogResult, CoordinatorEffect, CoordinatorInput, OrderResult } from '../events.ts';
 import { PurchaseCoordinator } from '../purchase-coordinator.ts';
 
 /** A leader's purchase coordinator, for which the test plays the log, the catalog and the clock. */
 export class CoordinatorUnderTest {
-  readonly book = new Book();
+  readonly book = new OrderBook();
   coordinator = new PurchaseCoordinator(this.book);
   #nowMs = 0;
   #index = 0;
@@ -39,7 +39,7 @@ export class CoordinatorUnderTest {
   /** Commits and applies all pending proposals. */
   commit(): void {
     for (const { id, command } of this.#proposed.splice(0)) {
-      const standing = decodeStanding(this.book.apply(encodeCommand(command), ++this.#index));
+      const standing = decodeRequestState(this.book.apply(encodeCommand(command), ++this.#index));
       this.step({ type: 'proposed', id, outcome: { kind: 'applied', standing } });
     }
   }
