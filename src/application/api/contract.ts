@@ -32,7 +32,7 @@ export interface Operation {
   /** Reads the input of a POST, PUT or PATCH from the query. A body must be JSON, and is not used. */
   readonly inputIn?: 'query' | undefined;
   readonly output?: Schema | undefined;
-  /** The status of a success or a redirect. Of several, the handler chooses; the first is the default. */
+  /** The status of a success or a redirect. Given a list, the handler chooses one, by default the first. */
   readonly status?: number | readonly number[] | undefined;
   /** The expected failures by name, each with the schema of its data, and optionally a status. */
   readonly errors?: Readonly<Record<string, Schema | Failure>> | undefined;
@@ -72,8 +72,8 @@ export interface Operation {
    */
   readonly idempotencyKey?: ((input: never) => string | number) | 'header' | undefined;
   /**
-   * What a repetition must share with the first request. With `key` its input and headers may differ,
-   * as those of a webhook that is delivered again do. The default is `request`.
+   * What a repeated request must have in common with the first one. With `key`, its input and headers may
+   * differ, as they do when a webhook is delivered again. The default is `request`.
    */
   readonly idempotencyMatch?: 'request' | 'key' | undefined;
   /**
@@ -140,7 +140,7 @@ export type DataOf<Declared> = Declared extends Schema
     ? Data
     : undefined;
 
-/** Types the parameter of `idempotencyKey` by the `input` beside it. */
+/** Infers the parameter type of each operation's `idempotencyKey` function from its `input`. */
 type Keyed<Inputs> = {
   readonly [Name in keyof Inputs]: Omit<Operation, 'input' | 'idempotencyKey' | 'cursor'> & {
     readonly input?: Inputs[Name];
@@ -148,7 +148,7 @@ type Keyed<Inputs> = {
   };
 };
 
-/** Types the parameter of `cursor` by the `stream` beside it. */
+/** Infers the parameter type of each operation's `cursor` function from its `stream`. */
 type Positioned<Items> = {
   readonly [Name in keyof Items]: {
     readonly stream?: Items[Name];
@@ -156,7 +156,7 @@ type Positioned<Items> = {
   };
 };
 
-/** `defineApi` without its checks, which a browser leaves to the service. */
+/** `defineApi` without its validation, which is left out of browser bundles. The service still validates. */
 export function bindApi<Inputs, const Ops, Items = unknown>(
   name: string,
   operations: Ops & Keyed<Inputs> & Positioned<Items>,
@@ -165,23 +165,29 @@ export function bindApi<Inputs, const Ops, Items = unknown>(
   const bindings = Object.entries(operations as Operations).map(([name, operation]): Binding => {
     const { http, auth = 'none', idempotent, idempotencyKey, upload, inputIn } = operation;
     const [method = '', path = ''] = (http ?? `POST /rpc/${name}`).split(' ');
+    const params = [...path.matchAll(/:(\w+)/g)].map(([, param = '']) => param);
+
+    const methodHasBody = method !== 'GET' && method !== 'DELETE';
+    const isInputInUrl = upload || inputIn || operation.ignoresBody;
+    const isIdempotentMethod = method !== 'POST' && method !== 'PATCH';
+
     return {
       name,
       method,
       path,
-      params: [...path.matchAll(/:(\w+)/g)].map(([, param = '']) => param),
-      hasBody: method !== 'GET' && method !== 'DELETE' && !upload && !inputIn && !operation.ignoresBody,
+      params,
+      hasBody: methodHasBody && !isInputInUrl,
       isPublic: http !== undefined,
       auth,
-      isRetryable:
-        idempotent ?? (idempotencyKey !== undefined || (method !== 'POST' && method !== 'PATCH')),
+      isRetryable: idempotent ?? (idempotencyKey !== undefined || isIdempotentMethod),
       operation,
     };
   });
+
   return { ...options, name, operations: operations as Extract<Ops, Operations>, bindings };
 }
 
-/** @internal The routes of the platform. */
+/** @internal The paths that Holdfast itself serves on every service. */
 export const reservedPaths = /^\/(health$|ready$|metrics$|_holdfast\/)/;
 
 /** @internal The schema of a declared failure's data, if the operation declares it and it has data. */
@@ -191,14 +197,21 @@ export function failureDataSchemaOf({ errors }: Operation, reason: string): Sche
 }
 
 /** @internal The statuses of a success. The first is the default. */
-export const statusesOf = ({ status, output, stream, download }: Operation): readonly number[] =>
+export const successStatusesOf = ({ status, output, stream, download }: Operation): readonly number[] =>
   [status ?? (output || stream || download ? 200 : 204)].flat();
 
 /** @internal */
 export const isRedirect = (status: number): boolean => status >= 300 && status < 400;
 
 /**
- * @internal Whether a body is not one JSON value or the call can be aborted. Only HTTP carries such calls.
+ * @internal Whether the operation has a body that is not one JSON value, or can be aborted. Such calls need
+ * HTTP, and cannot go over a link.
  */
-export const hasOwnBody = ({ stream, upload, download, rawBody, abortable, form }: Operation): boolean =>
-  Boolean(stream || upload || download || rawBody || abortable || form);
+export const needsHttpTransport = ({
+  stream,
+  upload,
+  download,
+  rawBody,
+  abortable,
+  form,
+}: Operation): boolean => Boolean(stream || upload || download || rawBody || abortable || form);

@@ -5,12 +5,13 @@ import {
   type Binding,
   bindApi,
   type Failure,
+  type FileLimits,
   failureDataSchemaOf,
-  hasOwnBody,
   isRedirect,
+  needsHttpTransport,
   type Operation,
   reservedPaths,
-  statusesOf,
+  successStatusesOf,
 } from './contract.ts';
 import { limits } from './limits.ts';
 
@@ -27,46 +28,50 @@ export const defineApi: typeof bindApi = (name, operations, options = {}) => {
     const text = `An API's name must be lower-case letters, digits and dashes, not "${name}".`;
     throw new HoldfastError('invalid_argument', text);
   }
+
   const refuse = (subject: string, problem: string | undefined): void => {
     if (problem) throw new HoldfastError('invalid_argument', `${subject} ${problem}.`);
   };
   refuse(name, optionsProblem(options));
   const api = bindApi(name, operations, options);
+
   const routes = new Map<string, string>();
   for (const binding of api.bindings) {
     const { operation } = binding;
     const route = `${binding.method} ${binding.path.replaceAll(/:\w+/g, ':')}`;
-    const problem = routes.has(route)
-      ? `has the same route as ${routes.get(route)}`
-      : (routeProblem(binding) ??
-        schemaProblem(operation) ??
-        statusProblem(operation) ??
-        bodyProblem(binding) ??
-        formProblem(binding));
-    refuse(`${name}.${binding.name}`, problem);
-    checkJsonTypes(`${name}.${binding.name}`, operation);
+    const subject = `${name}.${binding.name}`;
+
+    if (routes.has(route)) refuse(subject, `has the same route as ${routes.get(route)}`);
+    refuse(subject, routeProblem(binding));
+    refuse(subject, schemaProblem(operation));
+    refuse(subject, statusProblem(operation));
+    refuse(subject, bodyProblem(binding));
+    refuse(subject, formProblem(binding));
+    checkJsonTypes(subject, operation);
+
     routes.set(route, binding.name);
   }
+
   return api as never;
 };
 
-/** Refuses an operation that would take effect and then always fail, and warns of one that only may fail. */
+/**
+ * Looks for fields that JSON cannot carry. A required one in a result throws, because every call would fail
+ * after its handler had run. Any other only causes a warning.
+ */
 function checkJsonTypes(subject: string, operation: Operation): void {
   const { input, output, stream, errors = {} } = operation;
   const results = [
     ...nonJsonFields(output, 'output', 'output'),
     ...nonJsonFields(stream, 'output', 'stream'),
   ];
-  const others = [
-    ...nonJsonFields(input, 'input', 'input').filter(
-      ({ type }) => !(operation.form && /file|blob/.test(type)),
-    ),
-    ...Object.keys(errors).flatMap((reason) =>
-      nonJsonFields(failureDataSchemaOf(operation, reason), 'output', `errors.${reason}`),
-    ),
-  ];
+  const isFormFile = (type: string) => operation.form && /file|blob/.test(type);
+  const inInput = nonJsonFields(input, 'input', 'input').filter(({ type }) => !isFormFile(type));
+  const inErrors = Object.keys(errors).flatMap((reason) =>
+    nonJsonFields(failureDataSchemaOf(operation, reason), 'output', `errors.${reason}`),
+  );
 
-  for (const found of [...results, ...others]) {
+  for (const found of [...results, ...inInput, ...inErrors]) {
     const text =
       `${subject} declares ${found.field} as a ${found.type}, which JSON cannot carry: ` +
       'declare a string, number, array or object, or convert it with a transform.';
@@ -80,22 +85,29 @@ function unknownOption(given: object, known: readonly string[]): string | undefi
   return unknown && `has the unknown option ${unknown}: use ${known.join(', ')}`;
 }
 
-/** Status 421 makes callers eject the instance. */
+/** Status 421 is excluded because callers take it to mean that they have reached the wrong instance. */
 function clientStatusProblem(what: string, status: unknown): string | undefined {
-  const isValid = Number.isInteger(status) && Math.floor(Number(status) / 100) === 4 && status !== 421;
+  const isClientError = Number.isInteger(status) && Math.floor(Number(status) / 100) === 4;
+  const isValid = isClientError && status !== 421;
   return isValid ? undefined : `needs a status from 400 to 499, except 421, for ${what}, not ${status}`;
 }
 
 function optionsProblem(options: ApiOptions): string | undefined {
   const { credentials = [], errorBody, invalidStatus = 400, prefix = '/api' } = options;
-  if (!/^(\/[\w~-][\w.~-]*)+$/.test(prefix)) return `needs a prefix such as "/api", not "${prefix}"`;
+  const isPath = /^(\/[\w~-][\w.~-]*)+$/.test(prefix);
+  if (!isPath) return `needs a prefix such as "/api", not "${prefix}"`;
+
   for (const each of [credentials].flat()) {
-    const name = 'cookie' in Object(each) ? Object(each).cookie : Object(each).header;
-    if (typeof name !== 'string' || !/^[\w.-]+$/.test(name) || /^x-holdfast-/i.test(name)) {
+    const credential = Object(each);
+    const name = 'cookie' in credential ? credential.cookie : credential.header;
+    const isName = typeof name === 'string' && /^[\w.-]+$/.test(name);
+    if (!isName || /^x-holdfast-/i.test(name)) {
       return "needs credentials such as { header: 'authorization' } or { cookie: 'session' }";
     }
   }
+
   if (errorBody !== undefined && !isSchema(errorBody)) return 'needs a Standard Schema for errorBody';
+
   return (
     unknownOption(options, ['credentials', 'errorBody', 'invalidStatus', 'prefix']) ??
     clientStatusProblem('invalidStatus', invalidStatus)
@@ -109,12 +121,16 @@ const operationOptions = [
   ...['ignoresBody', 'inputIn', 'abortable', 'idempotent', 'timeoutMs', 'summary', 'callers'],
 ];
 
+const routePattern = /^(GET|POST|PUT|PATCH|DELETE) (\/|(\/(:\w+|[\w.~-]+))+)$/;
+
 function routeProblem({ name, path, params, auth, operation }: Binding): string | undefined {
   const { http, input, idempotencyKey: key, timeoutMs = 1, inputIn = 'query' } = operation;
 
   // A client with a `then` method would be mistaken for a promise.
-  if (!/^[a-zA-Z]\w*$/.test(name) || name === 'then') return 'needs a name such as placeOrder';
-  if (http !== undefined && !/^(GET|POST|PUT|PATCH|DELETE) (\/|(\/(:\w+|[\w.~-]+))+)$/.test(http)) {
+  const isMethodName = /^[a-zA-Z]\w*$/.test(name) && name !== 'then';
+  if (!isMethodName) return 'needs a name such as placeOrder';
+
+  if (http !== undefined && !routePattern.test(http)) {
     return `needs a route such as "GET /orders/:id", not "${http}"`;
   }
   if (reservedPaths.test(path)) return `uses ${path}, which is reserved`;
@@ -122,21 +138,27 @@ function routeProblem({ name, path, params, auth, operation }: Binding): string 
     return `needs auth to be none, optional or required, not "${auth}"`;
   }
 
-  if (operation.callers !== undefined && (http !== undefined || !areCallers(operation.callers))) {
+  const { callers } = operation;
+  const hasValidCallers = callers === undefined || (http === undefined && areCallers(callers));
+  if (!hasValidCallers) {
     return 'needs callers to be a list of service names, and no http route, which every client can reach';
   }
   if (inputIn !== 'query') return `needs inputIn to be 'query', not "${inputIn}"`;
   if (params.length > 0 && input === undefined) return `needs an input with the field ${params[0]}`;
 
-  if (key !== undefined && key !== 'header' && typeof key !== 'function') {
+  const hasValidKey = key === undefined || key === 'header' || typeof key === 'function';
+  if (!hasValidKey) {
     return "needs idempotencyKey to be 'header' or a function of the input";
   }
+
   const match = operation.idempotencyMatch;
-  if (match !== undefined && (key === undefined || !['request', 'key'].includes(match))) {
+  const hasValidMatch = match === undefined || (key !== undefined && ['request', 'key'].includes(match));
+  if (!hasValidMatch) {
     return "needs an idempotencyKey beside idempotencyMatch, which is 'request' or 'key'";
   }
 
-  if (!(timeoutMs > 0 && timeoutMs <= limits.timeoutMsMax)) {
+  const hasValidTimeout = timeoutMs > 0 && timeoutMs <= limits.timeoutMsMax;
+  if (!hasValidTimeout) {
     return `needs a timeoutMs from 1 to ${limits.timeoutMsMax}, not ${timeoutMs}`;
   }
 
@@ -160,14 +182,16 @@ const successes = [200, 201, 202, 203, 204, 207, 301, 302, 303, 307, 308];
 
 function statusProblem(operation: Operation): string | undefined {
   const { output, stream, download, errors = {}, invalidStatus = 400 } = operation;
-  const statuses = statusesOf(operation);
+  const statuses = successStatusesOf(operation);
   if (statuses.length === 0 || statuses.some((status) => !successes.includes(status))) {
     return `needs a status among ${successes.join(', ')}, not ${operation.status}`;
   }
+
   const empty = statuses.find((status) => status === 204 || isRedirect(status));
   if (empty !== undefined && (output || stream || download))
     return `cannot send a body with status ${empty}`;
   if (stream && statuses.join() !== '200') return 'is a stream, whose status is 200';
+
   const problems = Object.entries(errors).map(([reason, each]) => {
     if (!hasStatus(each)) return undefined;
     return unknownOption(each, ['status', 'data']) ?? clientStatusProblem(reason, each.status);
@@ -179,39 +203,49 @@ function bodyProblem({ method, operation }: Binding): string | undefined {
   const { output, stream, cursor, upload, download, rawBody, idempotencyKey } = operation;
 
   if (stream && (output || download)) return 'can have only one of output, stream and download';
+
   // A client tells a JSON output from a download by the media type.
-  if (output && download && (download.types ?? ['*/*']).some((type) => /\/(\*|json)$/.test(type))) {
+  const mayBeJson = (type: string): boolean => /\/(\*|json)$/.test(type);
+  if (output && download && (download.types ?? ['*/*']).some(mayBeJson)) {
     return 'can have only one of output and download, unless the download lists its types, without JSON';
   }
-  if (cursor !== undefined && (typeof cursor !== 'function' || !stream)) {
+
+  const hasValidCursor = cursor === undefined || (typeof cursor === 'function' && stream);
+  if (!hasValidCursor) {
     return "needs a stream, and a function of the stream's item as its cursor";
   }
 
+  const readsBytes = upload || rawBody;
   const isWithoutBody = method === 'GET' || method === 'DELETE';
-  if ((upload || rawBody) && (isWithoutBody || (upload && rawBody))) {
+  if ((readsBytes && isWithoutBody) || (upload && rawBody)) {
     return 'needs POST, PUT or PATCH, and only one of upload and rawBody';
   }
-  if (operation.ignoresBody && (upload || rawBody)) return 'cannot both ignore and read its body';
-  if (idempotencyKey !== undefined && hasOwnBody({ ...operation, rawBody: false, form: false })) {
+  if (operation.ignoresBody && readsBytes) return 'cannot both ignore and read its body';
+
+  const isStorable = !needsHttpTransport({ ...operation, rawBody: false, form: false });
+  if (idempotencyKey !== undefined && !isStorable) {
     return 'cannot have an idempotencyKey, because a stream, a file or an aborted response is not stored';
   }
 
-  for (const terms of [upload, download].filter((each) => each !== undefined)) {
-    const { bytesMax, types = ['*/*'] } = terms;
-    const hasTypes =
-      Array.isArray(types) && types.every((type) => /^[a-z*]+\/([a-z\d.+-]+|\*)$/.test(type));
-    const hasByteLimit = Number.isSafeInteger(bytesMax) && bytesMax > 0;
-    if (!(hasByteLimit && hasTypes && types.length > 0)) {
-      return "needs the terms of its file, such as { bytesMax: 1_000_000, types: ['image/*'] }";
-    }
+  const files = [upload, download].filter((each) => each !== undefined);
+  if (!files.every(areValidFileLimits)) {
+    return "needs the terms of its file, such as { bytesMax: 1_000_000, types: ['image/*'] }";
   }
 
   return undefined;
 }
 
+function areValidFileLimits({ bytesMax, types = ['*/*'] }: FileLimits): boolean {
+  const isMediaType = (type: string): boolean => /^[a-z*]+\/([a-z\d.+-]+|\*)$/.test(type);
+  const hasTypes = Array.isArray(types) && types.length > 0 && types.every(isMediaType);
+  const hasByteLimit = Number.isSafeInteger(bytesMax) && bytesMax > 0;
+  return hasTypes && hasByteLimit;
+}
+
 function formProblem({ method, hasBody, operation }: Binding): string | undefined {
   const { form = false, input } = operation;
   if (form === false) return undefined;
+
   const isSearchForm = method === 'GET' && form === true;
   if (input === undefined || !(hasBody || isSearchForm)) {
     return 'needs an input in its body, or in the query of a GET, for its form';

@@ -1,6 +1,6 @@
 import { decodeOutput, type FieldProblem, type Schema } from '../../foundation/schema/index.ts';
 import { type ErrorCode, errorCodes, HoldfastError } from '../../foundation/std/index.ts';
-import type { Received } from './client/call.ts';
+import type { ReceivedResponse } from './client/call.ts';
 import { type Api, type Binding, failureDataSchemaOf, type Operation } from './contract.ts';
 import type { ErrorEnvelope } from './wire.ts';
 
@@ -31,7 +31,7 @@ export class ApiError<Reason extends string = string, Data = unknown> extends Ho
   }
 }
 
-/** Maps an error that a client received to the schema that has already parsed its data. */
+/** For each `ApiError` that a client has received, the schema with which its data was already parsed. */
 export const receivedErrorSchemas = new WeakMap<Error, Schema | undefined>();
 
 /**
@@ -68,34 +68,38 @@ export function statusAndCodeOf(
   if (declared !== undefined && !('~standard' in declared)) {
     return { status: declared.status, code: codeOfStatus(declared.status) ?? 'failed_precondition' };
   }
+
   const code = defaultCodeOf(reason);
-  return { status: code !== 'failed_precondition' ? errorCodes[code].httpStatus : 422, code };
+  const status = code === 'failed_precondition' ? 422 : errorCodes[code].httpStatus;
+  return { status, code };
 }
 
 /** Reads the body of an error response, or the event that ends a stream with an error. */
-export async function errorOf(
+export async function errorFromResponse(
   api: Api,
   { name, operation }: Binding,
   body: unknown,
-  { status, headers }: Partial<Received> = {},
+  { status, headers }: Partial<ReceivedResponse> = {},
 ): Promise<HoldfastError> {
   const { code = '', message, fields, reason, data } = (body as Partial<ErrorEnvelope> | null)?.error ?? {};
-  // A gateway's route may have `errors: 'detail'`.
+  // A gateway route with `errors: 'detail'` sends its message as `{ detail }`.
   const text =
     message ??
     (body as { detail?: string } | null)?.detail ??
     `${api.name}.${name} responded with status ${status}.`;
   const known = Object.hasOwn(errorCodes, code) ? (code as ErrorCode) : codeOfStatus(status);
+
   if (reason !== undefined) {
     const schema = failureDataSchemaOf(operation, reason);
     const error = new ApiError(reason, await decodeOutput(schema, data), text, known);
     receivedErrorSchemas.set(error, schema);
     return error;
   }
+
   if (fields !== undefined) return new InvalidInput(text, fields);
+
+  const fallbackCode = status === 502 ? 'unavailable' : 'unknown';
   const retryAfterS = Number(headers?.['retry-after']);
-  return new HoldfastError(known ?? (status === 502 ? 'unavailable' : 'unknown'), text, {
-    answered: true,
-    ...(retryAfterS >= 0 && { retryAfterMs: retryAfterS * 1_000 }),
-  });
+  const retryAfter = retryAfterS >= 0 ? { retryAfterMs: retryAfterS * 1_000 } : {};
+  return new HoldfastError(known ?? fallbackCode, text, { answered: true, ...retryAfter });
 }

@@ -16,14 +16,14 @@ import type {
 } from './server/context.ts';
 import type { AuthenticationRequest } from './server/exchange.ts';
 import type { Notifications } from './server/notifications.ts';
-import type { OpenOptions } from './server/open.ts';
+import type { UntypedImplementation } from './server/open.ts';
 import { type AnyUser, type ApiErrorResponse, operationHeader, type User } from './wire.ts';
 
 type None = Record<never, never>;
 type Apis = Readonly<Record<string, Api>>;
 
 interface Guarded<Tables> {
-  /** Respects the locks of prepared transactions. Only a service with `actions` has it. */
+  /** Checks a write against the locks of prepared two-phase commits. Only a service with `actions` has it. */
   readonly guard: Guard<Tables>;
 }
 
@@ -85,9 +85,9 @@ export interface Implementation<
     request: AuthenticationRequest,
     context: NoInfer<Scope<Uses, Tables, Env, Sagas, State>>,
   ): Who | undefined | null | Promise<Who | undefined | null>;
-  /** Decides before the input is validated. Anything but true is a 403. */
+  /** Decides for each operation whether the user may call it, before validation. All but `true` is a 403. */
   readonly authorize?: Authorizers<NoInfer<A>, NoInfer<Who>>;
-  /** Wraps every handler, the first outermost. */
+  /** Wraps every handler. The first entry is the outermost. */
   readonly middleware?: MiddlewareChain<
     NoInfer<Scope<Uses, Tables, Env, Sagas, State> & Without<MiddlewareContext<Who>, keyof Uses>>,
     A1,
@@ -96,8 +96,8 @@ export interface Implementation<
     A4
   >;
   /**
-   * Keeps idempotency keys apart by more than operation and user, for example by tenant. It runs after the
-   * middleware. Null stands for a request that belongs to no tenant.
+   * Returns a further namespace for idempotency keys, such as the tenant, besides the operation and the user.
+   * It runs after the middleware. Null stands for a request that belongs to no tenant.
    */
   idempotencyScope?(
     context: NoInfer<
@@ -174,16 +174,18 @@ export function implement<
   api: A,
   implementation: Implementation<A, Uses, Tables, Env, Ons, Sagas, Jobs, State, Who, A1, A2, A3, A4>,
 ): TypedService<A> {
-  const options = implementation as unknown as OpenOptions & Omit<ServiceDefinition, 'name'>;
+  const options = implementation as unknown as UntypedImplementation & Omit<ServiceDefinition, 'name'>;
   check(api, options);
   planConsumers(api.name, options);
   planQueues(options);
+
   const needsDatabase =
     usesEvents(options) ||
     usesJobs(options) ||
     options.sagas !== undefined ||
     options.actions !== undefined ||
     api.bindings.some(({ operation }) => operation.idempotencyKey !== undefined);
+
   const service: TypedService<A> = {
     ...options,
     name: api.name,
@@ -191,66 +193,82 @@ export function implement<
     database: options.database ?? (needsDatabase ? { migrations: [] } : undefined),
     upstreams: upstreamsOf(options),
     async http(app, context) {
-      // The contract's module is also imported by configs and clients, so the rest is loaded at the start.
+      // The server is loaded lazily, because configs and clients import this module too.
       const { addEndpoints } = await import('../service/index.ts');
       const { openService } = await import('./server/open.ts');
       const { endpoints, scope, close } = await openService(api, options, context);
       app.addHook('onClose', close);
+
       refuseOtherRoutes(app, api);
       addEndpoints(app, endpoints, context);
+
       const isPlain = options.http === undefined;
       if (implementation.link ?? isPlain)
         await context.serveOverLink?.(endpoints, isPlain ? unwrappedHttp : undefined);
       await options.http?.(app, scope);
     },
   };
+
   const unwrappedHttp = service.http;
   return service;
 }
 
-/** A path parameter may spell a route that the client's contract lacks: a newer one, or one of `http`. */
+/**
+ * Refuses a typed call whose path parameters lead it to another route than its operation's. The client cannot
+ * check this for routes that its contract lacks: newer ones, and those added with `http`.
+ */
 function refuseOtherRoutes(app: FastifyInstance, { name, bindings }: Api): void {
   const paths = new Map(
     bindings.filter(({ params }) => params.length > 0).map((each) => [`${name}.${each.name}`, each.path]),
   );
   if (paths.size === 0) return;
+
   app.addHook('onRequest', (request, _reply, done) => {
     const path = paths.get(request.headers[operationHeader] as string);
-    if (path === undefined || request.is404 || path === request.routeOptions.url) return done();
+    const isMisrouted = path !== undefined && !request.is404 && path !== request.routeOptions.url;
+    if (!isMisrouted) return done();
+
     const text = `The parameters of ${path} select another route, ${request.routeOptions.url}.`;
     done(new HoldfastError('invalid_argument', text));
   });
 }
 
-function check(api: Api, options: OpenOptions): void {
+function check(api: Api, options: UntypedImplementation): void {
   const { handlers, middleware = [], idempotencyRetentionMs = 1 } = options;
   const refuse = (text: string): never => {
     throw new HoldfastError('invalid_argument', text);
   };
+
   for (const { name } of api.bindings) {
     if (typeof handlers?.[name] !== 'function') refuse(`${api.name}.${name} has no handler: add one.`);
   }
   for (const name of Object.keys({ ...handlers, ...options.authorize })) {
     if (!Object.hasOwn(api.operations, name)) refuse(`${api.name} has no operation ${name}: declare it.`);
   }
+
   if (api.credentials !== undefined && typeof options.authenticate !== 'function') {
     refuse(`${api.name} declares credentials, so it needs a function authenticate.`);
   }
   if (api.errorBody !== undefined && typeof options.errorBody !== 'function') {
     refuse(`${api.name} declares an errorBody, so it needs a function errorBody.`);
   }
+
   if (!Array.isArray(middleware) || middleware.some((each) => typeof each !== 'function')) {
     refuse(`The middleware of ${api.name} must be a list of functions.`);
   }
   if (options.idempotencyScope !== undefined && typeof options.idempotencyScope !== 'function') {
     refuse(`idempotencyScope of ${api.name} must be a function, such as ({ tenant }) => tenant.`);
   }
+
   if (!(idempotencyRetentionMs > 0 && Number.isFinite(idempotencyRetentionMs))) {
     refuse(`idempotencyRetentionMs must be a positive number, not ${idempotencyRetentionMs}.`);
   }
 }
 
-function upstreamsOf({ uses = {}, upstreams = [] }: OpenOptions & Pick<ServiceDefinition, 'upstreams'>) {
+function upstreamsOf({
+  uses = {},
+  upstreams = [],
+}: UntypedImplementation & Pick<ServiceDefinition, 'upstreams'>) {
   const names = [
     ...Object.values(uses).map(({ name }) => name),
     ...(Array.isArray(upstreams) ? upstreams : []),

@@ -1,7 +1,7 @@
 /** Bounds of typed APIs. */
 export const limits = {
   idempotencyKeyLengthMax: 255,
-  /** An anonymous caller's key is all that protects its stored response. */
+  /** Keys of anonymous callers must be hard to guess, because the key alone retrieves the stored response. */
   anonymousKeyLengthMin: 20,
   /** How long the result for an idempotency key is kept, by default. */
   idempotencyRetentionMs: 7 * 24 * 3_600_000,
@@ -17,9 +17,9 @@ export const limits = {
   timeoutMsMax: 3_600_000,
   /** How long a closing service waits for the `finally` of its streams: half of `closeTimeoutMs`. */
   streamEndMs: 1_000,
-  /** The fields and files of one form. */
+  /** The most fields and files in one form. */
   formPartsMax: 1_000,
-  /** What the files of one form may take of memory. The rest goes to disk. */
+  /** How many bytes of one form's files are kept in memory. The rest is written to disk. */
   formMemoryBytesMax: 1_048_576,
   topicLengthMax: 200,
   /** The most notification topics that may wait to be sent to one instance. */
@@ -27,11 +27,11 @@ export const limits = {
   notificationTimeoutMs: 2_000,
   /** A watcher wakes after this long without a notification, in case one was lost. */
   notificationLostMs: 30_000,
-  /** The longest random pause before a handler with a key in a header runs again after a conflict. */
+  /** The longest random pause before a handler with `idempotencyKey: 'header'` is rerun after a conflict. */
   rerunSpreadMsMax: 500,
 } as const;
 
-/** Bounds of streams, apart from the others because a browser loads them. */
+/** Bounds of streams. They are a separate object so that a browser bundle can leave out the others. */
 export const streamLimits = {
   /**
    * A failure within this time is reported as an HTTP status. After it the response begins, so that the

@@ -1,5 +1,11 @@
 import type { Schema } from '../../foundation/schema/index.ts';
-import { choicesOf, type JsonSchema, jsonSchemaOf, listOf, typesOf } from './openapi/json-schema.ts';
+import {
+  arraySchemaOf,
+  choicesOf,
+  type JsonSchema,
+  jsonSchemaOf,
+  jsonTypesOf,
+} from './openapi/json-schema.ts';
 
 /**
  * A typed client adds this query parameter where the text of a URL could be read as another value, such as
@@ -7,49 +13,52 @@ import { choicesOf, type JsonSchema, jsonSchemaOf, listOf, typesOf } from './ope
  */
 export const jsonInputParameter = '_json';
 
-/** A URL cannot hold half of a surrogate pair. */
-export const textOf = (value: unknown): string =>
+/** Writes a value as text for a URL. Lone surrogates are replaced, because a URL cannot encode them. */
+export const urlTextOf = (value: unknown): string =>
   typeof value === 'string' ? value.toWellFormed() : JSON.stringify(value);
 
-/** Reads the fields of a URL as the types that the schema names: once for each branch of a union. */
+/** Converts the fields of a URL to the schema's types. Returns one candidate for each branch of a union. */
 export type UrlReader = (texts: Readonly<Record<string, Text>>) => Record<string, unknown>[];
 
 /** Creates the reader of a URL's fields. `isPartial` means that the remaining fields are in the body. */
 export function urlReader(schema: Schema, isPartial: boolean): UrlReader {
   const root = jsonSchemaOf(schema, 'input') ?? {};
+
   const branches = choicesOf(root, root).map(({ properties = {}, required = [], additionalProperties }) => {
     const converters = new Map(
       Object.entries(properties).map(([name, each]) => [name, urlValueConverter(each, root)]),
     );
-    const other = urlValueConverter(
-      typeof additionalProperties === 'object' ? { ...additionalProperties } : {},
-      root,
-    );
-    // An empty list has no parameters.
-    const lists = isPartial ? [] : required.filter((name) => listOf(properties[name] ?? {}, root));
-    // Generated clients leave out a null.
-    const nullable = isPartial
-      ? []
-      : required.filter((name) => typesOf(properties[name] ?? {}, root).includes('null'));
+    const otherSchema = typeof additionalProperties === 'object' ? { ...additionalProperties } : {};
+    const other = urlValueConverter(otherSchema, root);
+
+    // Clients send no parameter for an empty list, and generated clients none for null. So these are the
+    // defaults of required fields, unless the field may be in the body.
+    const defaulted = isPartial ? [] : required;
+    const lists = defaulted.filter((name) => arraySchemaOf(properties[name] ?? {}, root));
+    const nullable = defaulted.filter((name) => jsonTypesOf(properties[name] ?? {}, root).includes('null'));
+
     return (texts: Parameters<UrlReader>[0]) => [
       ...nullable.map((name) => [name, null]),
       ...lists.map((name) => [name, []]),
       ...Object.entries(texts).map(([name, text]) => [name, (converters.get(name) ?? other)(text)]),
     ];
   });
+
   return (texts) => branches.map((fieldsOf) => Object.fromEntries(fieldsOf(texts)));
 }
 
 type Text = string | readonly string[];
 
-/** A URL holds only text. Text that does not fit the schema's type is left for the validation to report. */
+/** Converts URL text to the schema's type. Text that does not fit is left for validation to report. */
 export function urlValueConverter(schema: JsonSchema, root: JsonSchema): (text: Text) => unknown {
-  const types = typesOf(schema, root);
-  const list = listOf(schema, root);
+  const types = jsonTypesOf(schema, root);
+  const list = arraySchemaOf(schema, root);
   if (list === undefined) return (text) => (typeof text === 'string' ? parse(text, types) : text);
-  const first = (list.prefixItems ?? []).map((item) => typesOf(item, root));
-  const rest = typesOf(list.items || {}, root);
+
+  const first = (list.prefixItems ?? []).map((item) => jsonTypesOf(item, root));
+  const rest = jsonTypesOf(list.items || {}, root);
   const mayBeText = takesText(first[0] ?? rest);
+
   return (text) => {
     if (text === '' && !mayBeText) return [];
     if (text === 'null' && !mayBeText && types.includes('null')) return null;

@@ -19,7 +19,7 @@ export interface ErrorEnvelope {
 /** What `errorBody` formats: any error of the service, with the details of invalid input or a failure. */
 export type ApiErrorResponse = ErrorResponse &
   Pick<ErrorEnvelope['error'], 'fields' | 'reason' | 'data'> & {
-    /** The name of the operation, with `fields` or `reason`. */
+    /** The name of the operation. It is set whenever `fields` or `reason` is. */
     readonly operation?: string | undefined;
   };
 
@@ -42,7 +42,7 @@ export interface User {
 
 export { operationsPath, userHeader } from '../../foundation/std/index.ts';
 
-/** Names the operation that a typed call means, `tags.remove`, if its path has parameters. */
+/** If its path has parameters, a typed call names its operation in this header, such as `tags.remove`. */
 export const operationHeader = 'x-holdfast-operation';
 
 /** @internal */

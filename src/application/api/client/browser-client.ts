@@ -2,7 +2,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { type Api, isRedirect } from '../contract.ts';
 import { browserLimits } from '../limits.ts';
 import { type JsonSchema, jsonSchemaOf } from '../openapi/json-schema.ts';
-import { fromFetchResponse, methodsOf, type OutgoingRequest, type Received } from './call.ts';
+import { clientMethodsOf, fromFetchResponse, type OutgoingRequest, type ReceivedResponse } from './call.ts';
 import type { ClientOf, FetchCallOptions } from './call-types.ts';
 import type { TransportCheck } from './request.ts';
 
@@ -20,52 +20,68 @@ export interface FetchClientOptions {
 
 export type FetchClient<A extends Api> = ClientOf<A, FetchCallOptions>;
 
-/** Creates a typed client that uses `fetch`. It retries what is safe to repeat and fails in transit. */
+/** Creates a typed client that uses `fetch`. It retries a request that fails in transit, if that is safe. */
 export function createFetchClient<A extends Api>(api: A, given: FetchClientOptions = {}): FetchClient<A> {
   const { baseUrl = '', headers: common, credentials = 'same-origin', fetch: request = fetch } = given;
   const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
 
-  const send = async (outgoing: OutgoingRequest, options: FetchCallOptions = {}): Promise<Received> => {
+  const send = async (
+    outgoing: OutgoingRequest,
+    options: FetchCallOptions = {},
+  ): Promise<ReceivedResponse> => {
     const { binding, path, json, form } = outgoing;
     const { method, isRetryable, operation } = binding;
     const { signal, file, timeoutMs = operation.timeoutMs } = options;
 
     const headers = new Headers(json === undefined ? {} : { 'content-type': 'application/json' });
-    const all = { ...(typeof common === 'function' ? await common() : common), ...outgoing.headers };
-    for (const [name, value] of Object.entries(all)) if (value !== undefined) headers.set(name, value);
+    const commonHeaders = typeof common === 'function' ? await common() : common;
+    for (const [name, value] of Object.entries({ ...commonHeaders, ...outgoing.headers })) {
+      if (value !== undefined) headers.set(name, value);
+    }
 
     const redirect = [operation.status ?? 0].flat().find(isRedirect);
     const isUnkeyedWrite = method !== 'GET' && !operation.idempotencyKey;
 
-    const late = new AbortController();
-    const timer = timeoutMs && setTimeout(() => late.abort(), timeoutMs);
+    const deadline = new AbortController();
+    const timer = timeoutMs && setTimeout(() => deadline.abort(), timeoutMs);
     const init: RequestInit = {
       method,
       headers,
       credentials,
       body: JSON.stringify(json) ?? form ?? file,
       redirect: redirect ? 'manual' : 'follow',
-      signal: AbortSignal.any([late.signal, signal ?? []].flat()),
+      signal: AbortSignal.any([deadline.signal, signal ?? []].flat()),
     };
 
     try {
-      for (let attempt = 1; ; await pause(browserLimits.backoffMs * attempt++)) {
+      for (let attempt = 1; ; attempt += 1) {
         const isLast = !isRetryable || attempt === browserLimits.attemptsMax;
+
         try {
-          const response = await request(baseUrl.replace(/\/$/, '') + (api.prefix ?? '') + path, init);
+          const url = baseUrl.replace(/\/$/, '') + (api.prefix ?? '') + path;
+          const response = await request(url, init);
           const { status } = response;
-          // The refusal of a repeated write may be the effect of its first attempt.
-          const isInconclusive = attempt > 1 && isUnkeyedWrite && status >= 400 && status < 500;
+
+          // A 4xx for a repeated write may be caused by its first attempt having succeeded.
+          const isClientError = status >= 400 && status < 500;
+          const isInconclusive = attempt > 1 && isUnkeyedWrite && isClientError;
           if (isInconclusive) break;
-          // A browser hides the status (as 0) and the location of a redirect, so the declared status is used.
-          if (isLast || status !== 502)
+
+          const isBadGateway = status === 502;
+          if (isLast || !isBadGateway) {
+            // A browser reports a redirect with status 0, so the declared status is used instead.
             return { ...fromFetchResponse(response), status: status || (redirect as number) };
+          }
         } catch (cause) {
           signal?.throwIfAborted();
-          const code = late.signal.aborted ? 'deadline_exceeded' : 'unavailable';
-          if (isLast || late.signal.aborted)
+
+          const hasTimedOut = deadline.signal.aborted;
+          const code = hasTimedOut ? 'deadline_exceeded' : 'unavailable';
+          if (isLast || hasTimedOut)
             throw new HoldfastError(code, `${method} ${path} got no response.`, { cause });
         }
+
+        await pause(browserLimits.backoffMs * attempt);
       }
       throw new HoldfastError('unavailable', `${method} ${path} may have succeeded.`);
     } finally {
@@ -73,15 +89,22 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
     }
   };
 
-  return methodsOf(api, { send, pause, urlCheck }) as FetchClient<A>;
+  return clientMethodsOf(api, { send, pause, urlCheck }) as FetchClient<A>;
 }
 
-/** A field survives a URL if its schema names exactly one type, and the value has that type. */
+/** A field is safe to send as URL text if its schema names exactly one type, and the value has that type. */
 const urlCheck: TransportCheck['urlCheck'] = (schema) => {
   const { properties } = jsonSchemaOf(schema, 'input') ?? {};
-  const isClear = (value: unknown, { type, items }: JsonSchema = {}): boolean =>
-    Array.isArray(value)
-      ? value.length > 0 && value.every((item) => !Array.isArray(item) && isClear(item, items))
-      : value !== null && typeof value === (type === 'integer' ? 'number' : type);
-  return (fields) => Object.entries(fields).every(([name, value]) => isClear(value, properties?.[name]));
+
+  const isUnambiguous = (value: unknown, { type, items }: JsonSchema = {}): boolean => {
+    if (Array.isArray(value)) {
+      return value.length > 0 && value.every((item) => !Array.isArray(item) && isUnambiguous(item, items));
+    }
+
+    const expectedType = type === 'integer' ? 'number' : type;
+    return value !== null && typeof value === expectedType;
+  };
+
+  return (fields) =>
+    Object.entries(fields).every(([name, value]) => isUnambiguous(value, properties?.[name]));
 };

@@ -2,7 +2,7 @@ import type { Arrived, InputOf, OutputOf } from '../../../foundation/schema/inde
 import type { Api, DataOf, Operation } from '../contract.ts';
 import type { ApiError } from '../errors.ts';
 
-/** The options of a call that every client has. */
+/** The call options that both the browser's client and a service's client accept. */
 export interface FetchCallOptions {
   readonly signal?: AbortSignal | undefined;
   /** The timeout of the call. For a stream or a download, the timeout ends when the response begins. */

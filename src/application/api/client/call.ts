@@ -1,8 +1,8 @@
 import { decodeOutput } from '../../../foundation/schema/index.ts';
 import { envelopeType, HoldfastError } from '../../../foundation/std/index.ts';
 import type { Api, Binding } from '../contract.ts';
-import { ApiError, errorOf } from '../errors.ts';
-import { textOf } from '../url.ts';
+import { ApiError, errorFromResponse } from '../errors.ts';
+import { urlTextOf } from '../url.ts';
 import type { FetchCallOptions } from './call-types.ts';
 import { requestWriter, type TransportCheck } from './request.ts';
 import { readStream } from './stream-reader.ts';
@@ -17,7 +17,7 @@ export interface OutgoingRequest {
   readonly idempotencyKey: string | undefined;
 }
 
-export interface Received {
+export interface ReceivedResponse {
   readonly status: number;
   readonly headers?: Readonly<Record<string, unknown>>;
   /** Set by a transport that uses `fetch`. */
@@ -25,13 +25,13 @@ export interface Received {
   json(): unknown;
 }
 
-/** What differs between the client of a service and that of a browser. */
+/** How requests are sent. The client of a service and the client of a browser each have their own. */
 export interface Transport<Options> extends TransportCheck {
-  send(request: OutgoingRequest, options: Options | undefined): Promise<Received>;
+  send(request: OutgoingRequest, options: Options | undefined): Promise<ReceivedResponse>;
   pause(delayMs: number): Promise<unknown>;
 }
 
-export const fromFetchResponse = (fetched: Response): Received => ({
+export const fromFetchResponse = (fetched: Response): ReceivedResponse => ({
   status: fetched.status,
   headers: Object.fromEntries(
     [...fetched.headers].map(([name, text]) => [
@@ -47,71 +47,99 @@ export const fromFetchResponse = (fetched: Response): Received => ({
     }),
 });
 
-/** Unlike `randomUUID`, this also exists on pages without HTTPS. */
+/** Makes an idempotency key. It avoids `randomUUID`, which browsers offer only to pages served by HTTPS. */
 const newKey = (): string => crypto.getRandomValues(new Uint32Array(5)).join('-').padEnd(32, '-');
 
 const accept = `application/json, ${envelopeType}`;
 
 /** Makes the methods of a typed client. */
-export function methodsOf<Options extends FetchCallOptions>(
+export function clientMethodsOf<Options extends FetchCallOptions>(
   api: Api,
   transport: Transport<Options>,
 ): object {
-  const methods = api.bindings.map((binding) => {
-    const { name, operation } = binding;
-    const write = requestWriter(binding, api.bindings, transport);
-
-    const open = async (input: unknown, options?: Options, after = options?.after): Promise<Received> => {
-      const idempotencyKey =
-        operation.idempotencyKey === 'header' ? (options?.idempotencyKey ?? newKey()) : undefined;
-      const headers: Record<string, string> = { accept };
-      if (idempotencyKey !== undefined) headers['idempotency-key'] = idempotencyKey;
-      if (after !== undefined) headers['last-event-id'] = encodeURIComponent(after);
-      for (const [header, value] of Object.entries(options?.headers ?? {})) {
-        if (value !== undefined) headers[header.toLowerCase()] = textOf(JSON.parse(JSON.stringify(value)));
-      }
-      const request = { binding, ...(await write(input)), headers, idempotencyKey };
-      const received = await transport.send(request, options);
-      const { status } = received;
-      if (status < 300 || [operation.status].flat().includes(status)) return received;
-      let body: unknown;
-      try {
-        body = await received.json();
-      } catch {
-        // A proxy's error page has only its status.
-      }
-      throw await errorOf(api, binding, body, received);
-    };
-
-    if (operation.stream) {
-      const items = (input: unknown, options?: Options) =>
-        readStream(api, binding, (after) => open(input, options, after), transport.pause, options?.signal);
-      return [name, items];
-    }
-
-    const read = async (received: Received): Promise<unknown> => {
-      const isJson = operation.output && /^application\/json/.test(`${received.headers?.['content-type']}`);
-      if (operation.download && !isJson) return received.fetched;
-      if (!operation.output || received.status === 204) return undefined;
-      return decodeOutput(operation.output, await received.json());
-    };
-
-    const call = (input: unknown, options?: Options): Promise<unknown> => open(input, options).then(read);
-    const response = async (input: unknown, options?: Options): Promise<unknown> => {
-      const received = await open(input, options);
-      return { status: received.status, headers: received.headers ?? {}, value: await read(received) };
-    };
-    const result = (input: unknown, options?: Options): Promise<unknown> =>
-      call(input, options).then(
-        (value) => ({ ok: true, value }),
-        (error: unknown) => {
-          const isDeclared = error instanceof ApiError && operation.errors?.[error.reason];
-          return isDeclared ? { ok: false, error } : Promise.reject(error);
-        },
-      );
-
-    return [name, Object.assign(call, { result, response })];
-  });
-
+  const methods = api.bindings.map((binding) => [binding.name, methodOf(api, binding, transport)]);
   return Object.fromEntries(methods);
+}
+
+function methodOf<Options extends FetchCallOptions>(
+  api: Api,
+  binding: Binding,
+  transport: Transport<Options>,
+): object {
+  const { operation } = binding;
+  const write = requestWriter(binding, api.bindings, transport);
+
+  const open = async (
+    input: unknown,
+    options?: Options,
+    after = options?.after,
+  ): Promise<ReceivedResponse> => {
+    const hasKeyHeader = operation.idempotencyKey === 'header';
+    const idempotencyKey = hasKeyHeader ? (options?.idempotencyKey ?? newKey()) : undefined;
+    const headers = headersOf(options, idempotencyKey, after);
+
+    const request = { binding, ...(await write(input)), headers, idempotencyKey };
+    const received = await transport.send(request, options);
+
+    const { status } = received;
+    const isSuccess = status < 300 || [operation.status].flat().includes(status);
+    if (isSuccess) return received;
+
+    let body: unknown;
+    try {
+      body = await received.json();
+    } catch {
+      // A proxy's error page is not JSON, so the error is made from the status alone.
+    }
+    throw await errorFromResponse(api, binding, body, received);
+  };
+
+  if (operation.stream) {
+    const items = (input: unknown, options?: Options) =>
+      readStream(api, binding, (after) => open(input, options, after), transport.pause, options?.signal);
+    return items;
+  }
+
+  const read = async (received: ReceivedResponse): Promise<unknown> => {
+    const isJson = operation.output && /^application\/json/.test(`${received.headers?.['content-type']}`);
+    if (operation.download && !isJson) return received.fetched;
+    if (!operation.output || received.status === 204) return undefined;
+
+    return decodeOutput(operation.output, await received.json());
+  };
+
+  const call = (input: unknown, options?: Options): Promise<unknown> => open(input, options).then(read);
+
+  const response = async (input: unknown, options?: Options): Promise<unknown> => {
+    const received = await open(input, options);
+    return { status: received.status, headers: received.headers ?? {}, value: await read(received) };
+  };
+
+  const result = (input: unknown, options?: Options): Promise<unknown> =>
+    call(input, options).then(
+      (value) => ({ ok: true, value }),
+      (error: unknown) => {
+        const isDeclared = error instanceof ApiError && operation.errors?.[error.reason];
+        return isDeclared ? { ok: false, error } : Promise.reject(error);
+      },
+    );
+
+  return Object.assign(call, { result, response });
+}
+
+function headersOf(
+  options: FetchCallOptions | undefined,
+  idempotencyKey: string | undefined,
+  after: FetchCallOptions['after'],
+): Record<string, string> {
+  const headers: Record<string, string> = { accept };
+  if (idempotencyKey !== undefined) headers['idempotency-key'] = idempotencyKey;
+  if (after !== undefined) headers['last-event-id'] = encodeURIComponent(after);
+
+  for (const [name, value] of Object.entries(options?.headers ?? {})) {
+    if (value === undefined) continue;
+    const json = JSON.parse(JSON.stringify(value));
+    headers[name.toLowerCase()] = urlTextOf(json);
+  }
+  return headers;
 }

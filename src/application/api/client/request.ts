@@ -6,7 +6,7 @@ import {
 } from '../../../foundation/schema/index.ts';
 import { type Binding, reservedPaths } from '../contract.ts';
 import { InvalidInput } from '../errors.ts';
-import { jsonInputParameter, textOf } from '../url.ts';
+import { jsonInputParameter, urlTextOf } from '../url.ts';
 
 interface Encoded {
   /** The path with its query. */
@@ -19,7 +19,8 @@ interface Encoded {
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Decides whether a value survives transport. The browser's version is smaller, and errs on the safe side.
+ * Decides whether the service will read the value that the client means. The browser's implementation is
+ * smaller, and says no when in doubt.
  */
 export interface TransportCheck {
   /** Whether `json` may stand for an input that JSON cannot represent in full. */
@@ -35,41 +36,48 @@ export interface TransportCheck {
 export function requestWriter(
   binding: Binding,
   bindings: readonly Binding[],
-  judge: TransportCheck,
+  check: TransportCheck,
 ): (input: unknown) => Encoded | Promise<Encoded> {
   const { path, params, hasBody, operation } = binding;
   const schema = operation.input;
   if (schema === undefined) return () => ({ path });
 
   const rivals = bindings.filter((other) => other !== binding && other.method === binding.method);
-  let isClear: ReturnType<TransportCheck['urlCheck']> | undefined;
+  let isUnambiguous: ReturnType<TransportCheck['urlCheck']> | undefined;
 
   const toUrl = (json: unknown): Encoded => {
-    isClear ??= judge.urlCheck(schema, hasBody);
+    isUnambiguous ??= check.urlCheck(schema, hasBody);
+
     const pick = (isWanted: (name: string) => boolean): Fields =>
       Object.fromEntries(Object.entries(json ?? {}).filter(([name]) => isWanted(name)));
     const rest = pick((name) => !params.includes(name));
     const inUrl = pick((name) => !hasBody || params.includes(name));
 
-    const texts = Object.fromEntries(params.map((name) => [name, textOf(inUrl[name] ?? '')]));
+    const texts = Object.fromEntries(params.map((name) => [name, urlTextOf(inUrl[name] ?? '')]));
     const query: Query = hasBody ? {} : queryOf(rest);
-    if (jsonInputParameter in query || !isClear(inUrl, { ...query, ...texts })) {
-      query[jsonInputParameter] = JSON.stringify(inUrl);
-    }
+    const needsJson = jsonInputParameter in query || !isUnambiguous(inUrl, { ...query, ...texts });
+    if (needsJson) query[jsonInputParameter] = JSON.stringify(inUrl);
 
-    return { path: fill(binding, texts, rivals) + searchOf(query), json: hasBody ? rest : undefined };
+    return { path: fillPath(binding, texts, rivals) + searchOf(query), json: hasBody ? rest : undefined };
   };
 
-  const write = hasBody && params.length === 0 ? (json: unknown) => ({ path, json }) : toUrl;
+  const isAllInBody = hasBody && params.length === 0;
+  const write = isAllInBody ? (json: unknown) => ({ path, json }) : toUrl;
+
   return async (given) => {
     const form = operation.form && new FormData();
     const input = form ? withoutFiles(given, form) : given;
-    const { json, problems } = toJson(input, true);
 
-    if (problems.length > 0 && !(await judge.acceptsLossy?.(schema, input, json))) throw invalid(problems);
+    const { json, problems } = toJson(input, true);
+    if (problems.length > 0) {
+      const isAccepted = await check.acceptsLossy?.(schema, input, json);
+      if (!isAccepted) throw invalid(problems);
+    }
 
     const encoded: Encoded = write(json);
-    if (!form || input === given) return encoded;
+    const hasFiles = input !== given;
+    if (!form || !hasFiles) return encoded;
+
     form.set(jsonInputParameter, JSON.stringify(encoded.json));
     return { path: encoded.path, form };
   };
@@ -91,7 +99,8 @@ function withoutFiles(input: unknown, form: FormData): unknown {
 const invalid = (problems: readonly FieldProblem[]): InvalidInput =>
   new InvalidInput(`Invalid input: ${describeProblems(problems)}`, problems);
 
-function fill(
+/** Puts the parameters into the path. Throws if the result would reach another route, such as a rival's. */
+function fillPath(
   { method, path: template }: Binding,
   texts: Readonly<Record<string, string>>,
   rivals: readonly Binding[],
@@ -104,8 +113,10 @@ function fill(
 
   const segments = names.map((name, index) => {
     if (!name.startsWith(':')) return name;
+
     const text = texts[name.slice(1)] ?? '';
-    return /^\.{0,2}$/.test(text) ? refuse(index, 'it is a segment of the path') : encodeURIComponent(text);
+    const isEmptyOrDots = /^\.{0,2}$/.test(text);
+    return isEmptyOrDots ? refuse(index, 'it is a segment of the path') : encodeURIComponent(text);
   });
 
   const path = segments.join('/');
@@ -114,8 +125,11 @@ function fill(
 
   for (const rival of rivals) {
     const others = rival.path.split('/');
-    if (others.length !== segments.length) continue;
-    if (!others.every((other, index) => other.startsWith(':') || other === segments[index])) continue;
+    const matchesRival =
+      others.length === segments.length &&
+      others.every((other, index) => other.startsWith(':') || other === segments[index]);
+    if (!matchesRival) continue;
+
     // A router prefers a fixed segment to a parameter, from left to right.
     const index = others.findIndex((other, at) => other.startsWith(':') !== names[at]?.startsWith(':'));
     if (names[index]?.startsWith(':')) refuse(index, `${path} is the route of ${rival.name}`);
@@ -128,8 +142,8 @@ type Query = Record<string, string | readonly string[]>;
 
 function queryOf(fields: Fields): Query {
   const entries = Object.entries(fields).flatMap(([name, value]) => {
-    const texts = [value].flat().map(textOf);
-    return texts.length === 0 ? [] : [[textOf(name), texts.length === 1 ? texts[0] : texts]];
+    const texts = [value].flat().map(urlTextOf);
+    return texts.length === 0 ? [] : [[urlTextOf(name), texts.length === 1 ? texts[0] : texts]];
   });
   return Object.fromEntries(entries);
 }

@@ -1,47 +1,57 @@
 import { decodeOutput } from '../../../foundation/schema/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Api, Binding } from '../contract.ts';
-import { errorOf } from '../errors.ts';
+import { errorFromResponse } from '../errors.ts';
 import { streamLimits } from '../limits.ts';
-import type { Received } from './call.ts';
+import type { ReceivedResponse } from './call.ts';
+
+const eventPattern = /^(?:event: (\w+)\n)?(?:id: (\S*)\n)?data: (.*)/s;
+const heartbeatEvent = ': alive';
 
 /**
- * Reads the server-sent events that stream-writer.ts writes, and no other part of that format. A stream that
- * breaks off is continued after its last item if its operation has a cursor. Nothing is read before the
- * consumer asks.
+ * Reads server-sent events, but only in the form that stream-writer.ts writes. If the operation has a cursor,
+ * an interrupted stream is resumed after its last item. Nothing is read before the consumer asks for an item.
  */
 export async function* readStream(
   api: Api,
   binding: Binding,
-  open: (after: string | undefined) => Promise<Received>,
+  open: (after: string | undefined) => Promise<ReceivedResponse>,
   pause: (delayMs: number) => Promise<unknown>,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<unknown, void> {
   const { stream, cursor } = binding.operation;
   let after: string | undefined;
+  let failures = 0;
 
-  for (let failures = 0; ; await pause(streamLimits.backoffMs * 2 ** failures++)) {
+  while (true) {
     let reader: ReadableStreamDefaultReader<string> | undefined;
     const cancel = () => reader?.cancel().catch(() => {});
 
     try {
-      reader = (await open(after)).fetched?.body?.pipeThrough(new TextDecoderStream()).getReader();
-      for (let rest = ''; ; ) {
+      const { fetched } = await open(after);
+      reader = fetched?.body?.pipeThrough(new TextDecoderStream()).getReader();
+      let rest = '';
+
+      while (true) {
         const timer = setTimeout(cancel, 3 * streamLimits.heartbeatMs);
         const { value } = (await reader?.read().catch(() => undefined)) ?? {};
         clearTimeout(timer);
         if (value === undefined) throw new HoldfastError('unavailable', 'The stream was interrupted.');
+
         rest += value;
         // Searching all of a large item again for each chunk would take quadratic time.
         if (!value.includes('\n')) continue;
         const events = rest.split('\n\n');
         rest = events.pop() as string;
+
         for (const event of events) {
-          const [, kind, id, data] = /^(?:event: (\w+)\n)?(?:id: (\S*)\n)?data: (.*)/s.exec(event) ?? [];
+          const [, kind, id, data] = eventPattern.exec(event) ?? [];
           if (kind === 'end') return;
-          if (kind) throw await errorOf(api, binding, JSON.parse(data as string));
-          if (data || event === ': alive') failures = 0;
+          if (kind) throw await errorFromResponse(api, binding, JSON.parse(data as string));
+
+          if (data || event === heartbeatEvent) failures = 0;
           if (!data) continue;
+
           after = id && decodeURIComponent(id);
           signal?.throwIfAborted();
           yield await decodeOutput(stream, JSON.parse(data));
@@ -49,10 +59,14 @@ export async function* readStream(
       }
     } catch (error) {
       signal?.throwIfAborted();
-      if (!cursor || !(error as HoldfastError).retryable || failures >= streamLimits.reconnectsMax)
-        throw error;
+
+      const mayResume = cursor && (error as HoldfastError).retryable;
+      if (!mayResume || failures >= streamLimits.reconnectsMax) throw error;
     } finally {
       cancel();
     }
+
+    await pause(streamLimits.backoffMs * 2 ** failures);
+    failures += 1;
   }
 }

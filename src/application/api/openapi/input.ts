@@ -1,25 +1,28 @@
 import type { Binding } from '../contract.ts';
 import { isEmptyTextAnEmptyList } from '../url.ts';
-import type { Component } from './components.ts';
-import { choicesOf, fieldsOf, isFile, type JsonSchema, listOf, typesOf } from './json-schema.ts';
+import type { OpenApiComponent } from './components.ts';
+import { arraySchemaOf, choicesOf, fieldsOf, isFile, type JsonSchema, jsonTypesOf } from './json-schema.ts';
 
-// Generated clients write a scalar, a list of scalars and a flat object correctly. Any other value in a URL
-// they throw at or garble, so it is described as the JSON text that the service reads.
+// Generated clients can put a scalar, a list of scalars or a flat object in a URL. They fail on any other
+// value or garble it, so such a value is described as JSON text, which the service also accepts.
 
 const text = { type: 'string' };
 
 /** Describes where the fields of an operation's input are. */
-export function inputOf(
+export function describeInput(
   { params, hasBody, operation }: Binding,
-  { reference, schema, root }: Component,
+  { reference, schema, root }: OpenApiComponent,
 ): { parameters?: object[]; requestBody?: object } {
   const fields = fieldsOf(schema, root);
   const hasFiles = operation.form && [...fields.values()].some((field) => isFile(field.schema, root));
-  // With two media types, orval sends no Content-Type.
+
+  // Only one media type is listed, because with two the generator orval sends no Content-Type.
   const mediaType = hasFiles ? 'multipart/form-data' : 'application/json';
+  const isAlsoForm = operation.form && !hasFiles;
+  const formNote = isAlsoForm ? { description: 'It may also be sent as an HTML form.' } : {};
   const bodyOf = (body: object, required: boolean): object => ({
     required,
-    ...(operation.form && !hasFiles && { description: 'It may also be sent as an HTML form.' }),
+    ...formNote,
     content: { [mediaType]: { schema: body } },
   });
   if (hasBody && params.length === 0) return { requestBody: bodyOf(reference, true) };
@@ -28,11 +31,11 @@ export function inputOf(
     const field = fields.get(name)?.schema ?? text;
     return { name, in: 'path', required: true, schema: isScalar(field, root) ? field : asJsonText(field) };
   });
+
   if (!hasBody) {
     const others = [...fields].filter(([name]) => !params.includes(name));
-    return {
-      parameters: [...inPath, ...others.map(([name, field]) => ({ name, ...inQuery(field, root) }))],
-    };
+    const queryParameters = others.map(([name, field]) => ({ name, ...inQuery(field, root) }));
+    return { parameters: [...inPath, ...queryParameters] };
   }
 
   const branches = choicesOf(schema, root).filter(({ type }) => type !== 'null');
@@ -49,41 +52,41 @@ function inQuery(
   { schema, isRequired }: { schema: JsonSchema; isRequired: boolean },
   root: JsonSchema,
 ): object {
-  const list = listOf(schema, root);
-  const types = typesOf(schema, root);
+  const list = arraySchemaOf(schema, root);
+  const types = jsonTypesOf(schema, root);
   const isEmptyIfAbsent = isRequired && list !== undefined && !list.minItems;
   const isNullIfAbsent = isRequired && list === undefined && types.includes('null');
+
   const notes = [
     isEmptyIfAbsent && 'Without this parameter the list is empty.',
     isNullIfAbsent && 'Without this parameter the value is null.',
     isEmptyTextAnEmptyList(schema, root) && 'An empty value is the empty list.',
   ].filter(Boolean);
+  const description = notes.length > 0 ? { description: notes.join(' ') } : {};
 
   return {
     in: 'query',
     required: isRequired && !isEmptyIfAbsent && !isNullIfAbsent,
-    ...(notes.length > 0 && { description: notes.join(' ') }),
+    ...description,
     ...spellingOf(schema, root),
   };
 }
 
 function spellingOf(schema: JsonSchema, root: JsonSchema): object {
-  const types = typesOf(schema, root);
-  const list = listOf(schema, root);
+  const types = jsonTypesOf(schema, root);
+  const list = arraySchemaOf(schema, root);
   const withoutNull = choicesOf(schema, root).filter(({ type }) => type !== 'null');
 
   if (list !== undefined) {
     const { items, prefixItems = [] } = list;
     if (!isScalar(items || {}, root)) return { schema: { ...list, items: asJsonText(items || {}) } };
     if (prefixItems.every((each) => isScalar(each, root))) return { schema };
-    return {
-      schema: {
-        ...list,
-        prefixItems: prefixItems.map((each) => (isScalar(each, root) ? each : asJsonText(each))),
-      },
-    };
+
+    const described = prefixItems.map((each) => (isScalar(each, root) ? each : asJsonText(each)));
+    return { schema: { ...list, prefixItems: described } };
   }
-  // Where a field takes text, `null` would arrive as that word.
+
+  // A nullable string is described without null, because a client would send null as the text "null".
   const isNullableText = types.includes('string') && types.includes('null');
   if (isScalar(schema, root)) return { schema: isNullableText ? anyOf(withoutNull.map(notNull)) : schema };
 
@@ -93,23 +96,25 @@ function spellingOf(schema: JsonSchema, root: JsonSchema): object {
 }
 
 function notNull({ type, ...rest }: JsonSchema): JsonSchema {
-  if (!Array.isArray(type)) return { ...rest, ...(type && { type }) };
+  if (!Array.isArray(type)) return type ? { ...rest, type } : rest;
+
   const types = type.filter((each) => each !== 'null');
   return { ...rest, type: types.length === 1 ? types[0] : types };
 }
 
-/** The service reads text as it is wherever a string is allowed. */
+/** A union that includes a string counts as a scalar, because the service then does not parse the text. */
 function isScalar(schema: JsonSchema, root: JsonSchema): boolean {
-  const types = typesOf(schema, root);
+  const types = jsonTypesOf(schema, root);
   return !types.includes('array') && (types.includes('string') || !types.includes('object'));
 }
 
 function hasOnlyScalars({ properties = {}, additionalProperties }: JsonSchema, root: JsonSchema): boolean {
-  const values = [
-    ...Object.values(properties),
-    ...(typeof additionalProperties === 'object' ? [Object(additionalProperties)] : []),
-  ];
-  return values.every((each) => !typesOf(each, root).some((type) => /object|array|null|any/.test(type)));
+  const values = Object.values(properties);
+  if (typeof additionalProperties === 'object') values.push(Object(additionalProperties));
+
+  return values.every(
+    (each) => !jsonTypesOf(each, root).some((type) => /object|array|null|any/.test(type)),
+  );
 }
 
 const asJsonText = (contentSchema: JsonSchema): JsonSchema => ({

@@ -16,7 +16,7 @@ export interface JsonSchema {
   readonly [keyword: string]: unknown;
 }
 
-/** What JSON Schema cannot express is described as any value, and a `Date` as the text it becomes. */
+/** Options for zod and valibot: what JSON Schema cannot express becomes any value, and a `Date` a string. */
 const libraryOptions = {
   errorMode: 'ignore',
   unrepresentable: 'any',
@@ -34,8 +34,9 @@ export function jsonSchemaOf(schema: Schema, side: 'input' | 'output'): JsonSche
 }
 
 /** Follows a reference to one of the definitions of `root`. */
-export function resolve(schema: JsonSchema, root: JsonSchema): JsonSchema {
-  return root.$defs?.[schema.$ref?.replace(/^#\/(\$defs|components\/schemas)\//, '') ?? ''] ?? schema;
+export function resolveReference(schema: JsonSchema, root: JsonSchema): JsonSchema {
+  const name = schema.$ref?.replace(/^#\/(\$defs|components\/schemas)\//, '') ?? '';
+  return root.$defs?.[name] ?? schema;
 }
 
 /** The alternatives of a schema: its unions flattened, and the objects of an intersection merged. */
@@ -44,8 +45,10 @@ export function choicesOf(
   root: JsonSchema,
   outer: readonly JsonSchema[] = [],
 ): JsonSchema[] {
-  const own = schema.$ref === '#' ? root : resolve(schema, root);
-  if (outer.includes(own)) return [];
+  const own = schema.$ref === '#' ? root : resolveReference(schema, root);
+  const isRecursive = outer.includes(own);
+  if (isRecursive) return [];
+
   const inner = (each: JsonSchema): JsonSchema[] => choicesOf(each, root, [...outer, own]);
   const merge = (left: JsonSchema, right: JsonSchema): JsonSchema => ({
     ...left,
@@ -53,34 +56,38 @@ export function choicesOf(
     properties: { ...left.properties, ...right.properties },
     required: [...new Set([...(left.required ?? []), ...(right.required ?? [])])],
   });
-  return (own.allOf ?? []).reduce<JsonSchema[]>(
-    (choices, part) => choices.flatMap((left) => inner(part).map((right) => merge(left, right))),
-    (own.anyOf ?? own.oneOf)?.flatMap(inner) ?? [own],
-  );
+
+  const union = own.anyOf ?? own.oneOf;
+  let choices = union?.flatMap(inner) ?? [own];
+  for (const part of own.allOf ?? []) {
+    choices = choices.flatMap((left) => inner(part).map((right) => merge(left, right)));
+  }
+  return choices;
 }
 
 /** The JSON types that a schema accepts; `any` if it does not say. */
-export function typesOf(schema: JsonSchema, root: JsonSchema): string[] {
+export function jsonTypesOf(schema: JsonSchema, root: JsonSchema): string[] {
   return choicesOf(schema, root).flatMap((choice) => {
     const values = 'const' in choice ? [choice.const] : choice.enum;
     return choice.type ?? values?.map((each) => (each === null ? 'null' : typeof each)) ?? 'any';
   });
 }
 
-export const listOf = (schema: JsonSchema, root: JsonSchema): JsonSchema | undefined =>
+export const arraySchemaOf = (schema: JsonSchema, root: JsonSchema): JsonSchema | undefined =>
   choicesOf(schema, root).find(({ type }) => type === 'array');
 
-export interface Field {
+export interface SchemaField {
   readonly schema: JsonSchema;
-  /** Every alternative of the object requires it. */
+  /** Whether every alternative of the object requires the field. */
   readonly isRequired: boolean;
 }
 
 /** The fields of an object, or of a union of objects. */
-export function fieldsOf(schema: JsonSchema, root: JsonSchema): Map<string, Field> {
+export function fieldsOf(schema: JsonSchema, root: JsonSchema): Map<string, SchemaField> {
   const branches = choicesOf(schema, root).filter(({ type }) => type !== 'null');
   const names = new Set(branches.flatMap(({ properties = {} }) => Object.keys(properties)));
-  const fieldOf = (name: string): Field => {
+
+  const fieldOf = (name: string): SchemaField => {
     const all = branches.map(({ properties }) => properties?.[name]).filter((each) => each !== undefined);
     const distinct = [...new Map(all.map((each) => [JSON.stringify(each), each])).values()];
     return {
@@ -88,12 +95,13 @@ export function fieldsOf(schema: JsonSchema, root: JsonSchema): Map<string, Fiel
       isRequired: branches.every(({ required = [] }) => required.includes(name)),
     };
   };
+
   return new Map([...names].map((name) => [name, fieldOf(name)]));
 }
 
-/** Whether it is a file, or a list of files. The alternatives within a file's schema are its media types. */
+/** Whether the schema describes a file or a list of files. A file's `anyOf` lists its media types. */
 export const isFile = (schema: JsonSchema, root: JsonSchema): boolean => {
   const isBinary = (each: JsonSchema): boolean =>
-    resolve(each, root).format === 'binary' || (each.anyOf ?? []).some(isBinary);
-  return isBinary(listOf(schema, root)?.items || schema);
+    resolveReference(each, root).format === 'binary' || (each.anyOf ?? []).some(isBinary);
+  return isBinary(arraySchemaOf(schema, root)?.items || schema);
 };

@@ -1,12 +1,12 @@
-// What uploads, downloads and forms share.
+// Size limits, media types and errors for uploads, downloads and forms.
 
 import type { FileLimits } from '../contract.ts';
 
-export const refusal = (statusCode: number, text: string): Error =>
+export const httpError = (statusCode: number, text: string): Error =>
   Object.assign(new Error(text), { statusCode });
 
-export const tooLarge = (bytesMax: number): Error =>
-  refusal(413, `The body is too large: it may have ${bytesMax} bytes.`);
+export const bodyTooLargeError = (bytesMax: number): Error =>
+  httpError(413, `The body is too large: it may have ${bytesMax} bytes.`);
 
 export const mediaTypeEssence = (type: string | undefined): string =>
   type?.split(';', 1)[0]?.trim().toLowerCase() || 'application/octet-stream';
@@ -27,5 +27,6 @@ export async function* withByteLimit(
     if (bytes > (size ?? bytesMax)) throw errorOf(size ?? bytesMax);
     yield data;
   }
+
   if (bytes < (size ?? 0)) throw new Error(`The file has ${bytes} bytes, but its size is ${size}.`);
 }

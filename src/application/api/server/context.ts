@@ -14,7 +14,7 @@ type With<Op, Option extends string, Then> = Op extends {
   ? Then
   : unknown;
 
-/** The fields that a schema yields replace the raw text values of the same names. */
+/** The type of `request.headers` or `request.cookies`: the schema's output if there is one, or raw text. */
 type Declared<Texts, S> = [S] extends [object] ? OutputOf<S> & Readonly<Record<string, unknown>> : Texts;
 
 type RequestOf<Op extends Operation> = Omit<OperationRequest, 'headers' | 'cookies'> & {
@@ -72,7 +72,7 @@ export type OperationContext<Op extends Operation, Tables = AnyTables, Who = Use
   >;
 
 interface Lasting {
-  /** Aborted when the response has ended or the client has left; for a stream also by a drain. */
+  /** Aborted when the response has ended or the client has left, and for a stream when the service drains. */
   readonly signal: AbortSignal;
 }
 

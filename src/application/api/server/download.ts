@@ -4,7 +4,7 @@ import { ignore } from '../../../foundation/std/index.ts';
 import type { EndpointResponse, ServiceContext } from '../../service/index.ts';
 import type { FileLimits } from '../contract.ts';
 import { allowsMediaType, mediaTypeEssence, withByteLimit } from './bodies.ts';
-import { type ByteRange, rangeOf, within } from './range.ts';
+import { type ByteRange, parseRangeHeader, sliceChunks } from './range.ts';
 
 /**
  * What the handler of a download returns. A `Blob` or a `File` may stand for it.
@@ -22,32 +22,34 @@ export interface Download {
 
 export interface DownloadRequest {
   readonly operation: string;
-  readonly terms: FileLimits;
+  readonly fileLimits: FileLimits;
   /** The request's `Range` header, if it applies. */
   readonly range: string | undefined;
   readonly onClose: (listener: () => void) => void;
   readonly log: ServiceContext['log'];
 }
 
-/** `status` is set only for a part of the file, or for a range that it does not have. */
-export async function downloadOf(
+/** Builds the response for a download. `status` is set only for a range request: 206 or 416. */
+export async function downloadResponseOf(
   file: Download | Blob,
   request: DownloadRequest,
 ): Promise<Partial<EndpointResponse>> {
-  const { operation, terms, onClose } = request;
+  const { operation, fileLimits, onClose } = request;
   const given = file instanceof Blob ? file : file.body;
   const body = typeof given === 'string' ? Buffer.from(given) : given;
   const size = body instanceof Uint8Array ? body.length : file.size;
-  const range = size === undefined ? undefined : rangeOf(request.range, size);
+
+  const range = size === undefined ? undefined : parseRangeHeader(request.range, size);
   const part = range === 'unsatisfiable' ? undefined : range;
   const source = open(body, part, onClose);
 
   const type = typeOf(file);
   const exceeds = (bytesMax: number): Error =>
     new Error(`The file of ${operation} has more than ${bytesMax} bytes.`);
-  if (!allowsMediaType(terms, mediaTypeEssence(type)))
+  if (!allowsMediaType(fileLimits, mediaTypeEssence(type)))
     throw new Error(`${operation} does not declare the type ${type}.`);
-  if ((size ?? 0) > terms.bytesMax) throw exceeds(terms.bytesMax);
+  if ((size ?? 0) > fileLimits.bytesMax) throw exceeds(fileLimits.bytesMax);
+
   if (range === 'unsatisfiable') {
     const error = { code: 'out_of_range', message: `The file has ${size} bytes.` };
     return { status: 416, headers: { 'content-range': `bytes */${size}` }, body: { error } };
@@ -55,20 +57,23 @@ export async function downloadOf(
 
   const { name } = file as Download;
   const length = part === undefined ? size : part.end - part.start;
-  const headers = {
-    'content-type': type,
-    // A file that a user has uploaded must not run as a page of this origin.
-    'x-content-type-options': 'nosniff',
-    ...(/html|xml/i.test(type) && { 'content-security-policy': 'sandbox' }),
-    ...(length !== undefined && { 'content-length': String(length), 'accept-ranges': 'bytes' }),
-    ...(part && { 'content-range': `bytes ${part.start}-${part.end - 1}/${size}` }),
-    ...(name !== undefined && { 'content-disposition': dispositionOf(name) }),
-  };
-  const content = await started(withByteLimit(source, terms.bytesMax, exceeds, length), request);
-  return { ...(part && { status: 206 }), content, headers };
+
+  // A file that a user has uploaded must not run as a page of this origin.
+  const headers: Record<string, string> = { 'content-type': type, 'x-content-type-options': 'nosniff' };
+  if (/html|xml/i.test(type)) headers['content-security-policy'] = 'sandbox';
+
+  if (length !== undefined) {
+    headers['content-length'] = String(length);
+    headers['accept-ranges'] = 'bytes';
+  }
+  if (part) headers['content-range'] = `bytes ${part.start}-${part.end - 1}/${size}`;
+  if (name !== undefined) headers['content-disposition'] = dispositionOf(name);
+
+  const content = await started(withByteLimit(source, fileLimits.bytesMax, exceeds, length), request);
+  return part ? { status: 206, content, headers } : { content, headers };
 }
 
-/** Without a charset, a browser shows UTF-8 as Latin-1. */
+/** Adds a charset to a text type if the body is not ASCII, because a browser would show it as Latin-1. */
 function typeOf(file: Download | Blob): string {
   const type = file.type || 'application/octet-stream';
   const { body } = file as Download;
@@ -83,27 +88,31 @@ function open(
   onClose: DownloadRequest['onClose'],
 ): AsyncIterable<Uint8Array | string> | Uint8Array[] {
   if (body instanceof Uint8Array) return [body.subarray(part?.start, part?.end)];
-  if (body instanceof Blob)
-    return open((part ? body.slice(part.start, part.end) : body).stream(), undefined, onClose);
+  if (body instanceof Blob) {
+    const blob = part ? body.slice(part.start, part.end) : body;
+    return open(blob.stream(), undefined, onClose);
+  }
 
   // A web stream cannot be cancelled while an iterator waits for its next chunk.
   const stream =
     body instanceof ReadableStream
       ? Readable.fromWeb(body as NodeStream, { objectMode: true, highWaterMark: 1 })
       : body;
-  // Errors are reported to the reader. An error without a reader must not end the process.
+  // The reader gets the stream's errors. This listener keeps one from ending the process if nobody reads.
   if (stream instanceof Readable) stream.on('error', ignore);
+
   // A Node stream that is never read would keep its file open.
   onClose(() => (stream as { destroy?(): void }).destroy?.());
-  return part === undefined ? stream : within(stream, part);
+  return part === undefined ? stream : sliceChunks(stream, part);
 }
 
-/** A file that cannot be opened fails here, while the response can still have an error's status. */
+/** Reads the first chunk before the headers are sent, so that an unreadable file gets an error status. */
 async function started(
   chunks: AsyncGenerator<Uint8Array>,
   { operation, onClose, log }: DownloadRequest,
 ): Promise<AsyncIterable<Uint8Array>> {
   const first = await chunks.next();
+
   let isClosed = false;
   onClose(() => {
     isClosed = true;

@@ -4,7 +4,7 @@ import { callerOf } from '../../../foundation/tls/index.ts';
 import type { EndpointHeaders, EndpointRequest } from '../../service/index.ts';
 import { isRedirect, type Operation } from '../contract.ts';
 
-/** What a handler may know of a request besides its input. */
+/** What a handler can read from a request besides its input. */
 export interface OperationRequest {
   readonly method: string;
   /** The request headers, with lower-case names. */
@@ -46,7 +46,7 @@ export interface ResponseHeaders {
   clearCookie(name: string, options?: CookieOptions): void;
 }
 
-/** What a handler may set of its response. */
+/** The parts of its response that a handler can set. */
 export interface OperationResponse<Status = number> extends ResponseHeaders {
   /** Chooses one of the statuses that the operation declares. */
   status(status: Status): void;
@@ -56,7 +56,7 @@ export interface OperationResponse<Status = number> extends ResponseHeaders {
 
 const noCookies = {};
 
-export function requestOf(method: string, { headers, socket }: EndpointRequest): OperationRequest {
+export function operationRequestOf(method: string, { headers, socket }: EndpointRequest): OperationRequest {
   const cookies = headers.cookie === undefined ? noCookies : parseCookie(headers.cookie);
   const { remoteAddress, localAddress, localPort } = socket ?? {};
   return {
@@ -101,32 +101,41 @@ export class ResponseBuilder implements OperationResponse {
   header(name: string, value: string | number | boolean): void {
     const key = name.toLowerCase();
     const text = key === 'location' ? String(value).replace(/[^!-~]+/gu, encodeURI) : String(value);
-    if (!/^[\w!#$%&'*+.^`|~-]+$/.test(key) || reservedHeaders.test(key) || !/^[\t -~]*$/.test(text)) {
+
+    const isToken = /^[\w!#$%&'*+.^`|~-]+$/.test(key);
+    const isPrintable = /^[\t -~]*$/.test(text);
+    if (!isToken || reservedHeaders.test(key) || !isPrintable) {
       throw new TypeError(`The header ${JSON.stringify(name)} is reserved, or is not printable ASCII.`);
     }
+
     this.headers ??= {};
     this.headers[key] = key === 'set-cookie' ? [...(this.headers[key] ?? []), text] : text;
     this.given = { ...this.given, [key]: value };
   }
 
   cookie(name: string, value: string, options: CookieOptions = {}): void {
-    // An option that was computed as undefined must not switch a default off.
+    // An option that is undefined, null or empty must not override its default.
     const given: CookieOptions = Object.fromEntries(
       Object.entries(options).filter(([, each]) => (each ?? '') !== ''),
     );
     const { maxAge, expires, ...others } = given;
-    const secure =
-      this.#request.headers['x-forwarded-proto'] === 'https' ||
+
+    const isHttps = this.#request.headers['x-forwarded-proto'] === 'https';
+    const browsersRequireSecure =
       /^none$/i.test(String(given.sameSite)) ||
       given.partitioned === true ||
       /^__(Host|Secure)-/i.test(name);
 
-    const cookie = {
-      ...({ httpOnly: true, sameSite: 'lax', path: '/', secure } as const),
+    const cookie: SerializeOptions = {
+      httpOnly: true,
+      sameSite: 'lax',
+      path: '/',
+      secure: isHttps || browsersRequireSecure,
       ...(others as SerializeOptions),
-      ...(maxAge !== undefined && { maxAge: wholeSeconds(maxAge) }),
-      ...(expires !== undefined && { expires: new Date(expires) }),
     };
+    if (maxAge !== undefined) cookie.maxAge = wholeSeconds(maxAge);
+    if (expires !== undefined) cookie.expires = new Date(expires);
+
     this.header('set-cookie', stringifySetCookie({ ...cookie, name, value }));
   }
 
@@ -141,5 +150,6 @@ const wholeSeconds = (maxAge: number): number => Math.max(0, Math.ceil(maxAge));
 /** The later headers win, except that all cookies are kept. */
 export function mergeHeaders(earlier: EndpointHeaders = {}, later: EndpointHeaders = {}): EndpointHeaders {
   const cookies = [earlier, later].flatMap((each) => each['set-cookie'] ?? []);
-  return { ...earlier, ...later, ...(cookies.length > 0 && { 'set-cookie': cookies }) };
+  const merged = { ...earlier, ...later };
+  return cookies.length > 0 ? { ...merged, 'set-cookie': cookies } : merged;
 }

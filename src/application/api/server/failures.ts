@@ -6,7 +6,7 @@ import { type ApiError, InvalidInput, receivedErrorSchemas, statusAndCodeOf } fr
 import type { ErrorEnvelope } from '../wire.ts';
 import { hideForeignError } from './foreign-errors.ts';
 
-export const failure = (status: number, error: ErrorEnvelope['error']): EndpointResponse => ({
+export const errorResponse = (status: number, error: ErrorEnvelope['error']): EndpointResponse => ({
   status,
   body: { error },
 });
@@ -16,21 +16,26 @@ export const hasReason = (error: unknown): error is HoldfastError & Pick<ApiErro
   error instanceof HoldfastError && typeof (error as ApiError).reason === 'string';
 
 /** Returns the response for a failure that the operation declares, and throws any other. */
-export async function declaredFailure(binding: Binding, error: unknown): Promise<EndpointResponse> {
+export async function declaredFailureResponse(binding: Binding, error: unknown): Promise<EndpointResponse> {
   const { name, operation } = binding;
   if (hasReason(error) && Object.hasOwn(operation.errors ?? {}, error.reason)) {
     const { message, reason } = error;
     const schema = failureDataSchemaOf(operation, reason);
-    // A failure that is passed on has been through its schema, whose transforms must not run again.
-    const unchecked = receivedErrorSchemas.get(error) === schema ? undefined : schema;
-    const data =
-      schema && (await validatedOutput(unchecked, error.data, `The data of ${name}'s error ${reason}`));
+
+    // The data of a failure from a downstream call is already parsed, and its transforms must not run twice.
+    const isParsed = receivedErrorSchemas.get(error) === schema;
+    const what = `The data of ${name}'s error ${reason}`;
+    const data = schema && (await validatedOutput(isParsed ? undefined : schema, error.data, what));
+
     const { status, code } = statusAndCodeOf(operation, reason);
-    return failure(status, { code, message, reason, data });
+    return errorResponse(status, { code, message, reason, data });
   }
+
   const isUpstream401 =
     error instanceof HoldfastError && error.answered && error.code === 'unauthenticated';
-  if (!(error instanceof InvalidInput || isUpstream401)) throw hideForeignError(error);
+  const isRejectedCall = error instanceof InvalidInput || isUpstream401;
+  if (!isRejectedCall) throw hideForeignError(error);
+
   // This operation's caller is not at fault, so it must not get the 400 or 401 of a downstream call.
   throw new Error(`A call made by ${name} was rejected`, { cause: error });
 }
@@ -43,6 +48,7 @@ export async function validatedOutput(
 ): Promise<unknown> {
   const result = await encodeOutput(schema, value);
   if (result.problems === undefined) return result.value;
+
   const text = `${what} does not match its schema, or cannot be sent: ${describeProblems(result.problems)}`;
   throw new Error(text);
 }

@@ -1,6 +1,7 @@
-// A stream that waits for notifications never finishes by itself, so a drain need not give it time.
+// A feed is a stream that waits for notifications. It never finishes by itself, so a draining service ends it
+// at once instead of waiting for it.
 
-/** For the signal of each open stream, what makes a drain end that stream at once. */
+/** Maps the signal of each open stream to the listener to call if the stream turns out to be a feed. */
 const streams = new WeakMap<AbortSignal, () => void>();
 
 export const onFeed = (signal: AbortSignal, listener: () => void): void =>

@@ -13,7 +13,7 @@ const responseFields = [
 /** Fields that an application's own error may have too. They count only if they hold a response. */
 const possibleResponseFields = ['response', 'res', 'raw', 'meta'];
 
-/** A server writes these itself, unlike the `Retry-After` or `WWW-Authenticate` of an application's error. */
+/** Headers that only a real HTTP response has. An application's error may have others, like Retry-After. */
 const receivedHeader = /^(date|server|connection|content-length|transfer-encoding|.*request-?id)$/i;
 
 /** The base classes of SDK errors that keep only the status and the message of a response. */

@@ -1,44 +1,45 @@
 import type { FieldProblem } from '../../../foundation/schema/index.ts';
 import type { EndpointRequest } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
-import { fieldsOf, jsonSchemaOf, listOf } from '../openapi/json-schema.ts';
+import { arraySchemaOf, fieldsOf, jsonSchemaOf } from '../openapi/json-schema.ts';
 import { jsonInputParameter, urlReader } from '../url.ts';
-import { BrowserFields } from './browser-fields.ts';
 import type { FormBody } from './form.ts';
-import { QuerySpellings } from './query-spellings.ts';
+import { HtmlFormFields } from './html-form-fields.ts';
+import { QueryNotations } from './query-notations.ts';
 import type { SpooledFile } from './spool.ts';
 
 /** Turns the fields and files of a form into the values that the input's schema describes. */
 export class FormInput {
-  readonly #spellings: QuerySpellings;
-  readonly #fields: BrowserFields;
+  readonly #notations: QueryNotations;
+  readonly #fields: HtmlFormFields;
   readonly #read: ReturnType<typeof urlReader>;
   readonly #lists: ReadonlySet<string>;
 
   constructor(binding: Binding, schema: NonNullable<Binding['operation']['input']>) {
     const root = jsonSchemaOf(schema, 'input') ?? {};
-    const lists = [...fieldsOf(root, root)].filter(([, field]) => listOf(field.schema, root));
-    this.#spellings = new QuerySpellings(binding);
-    this.#fields = new BrowserFields(schema);
+    const lists = [...fieldsOf(root, root)].filter(([, field]) => arraySchemaOf(field.schema, root));
+    this.#notations = new QueryNotations(binding);
+    this.#fields = new HtmlFormFields(schema);
     this.#read = urlReader(schema, false);
     this.#lists = new Set(lists.map(([name]) => name));
   }
 
-  /** Returns the body as it would be in JSON: once for each branch of a union. */
+  /** Returns the candidates for the body as it would be in JSON, one for each branch of a union schema. */
   bodies({ json, texts }: FormBody): readonly unknown[] {
     if (texts === undefined) return [json];
 
     const exact = exactFieldsOf(texts);
     if (exact !== undefined) return [exact];
-    return this.#read(this.#fields.withUnticked(this.#fields.normalize(this.#spellings.normalize(texts))));
+
+    const rewritten = this.#notations.normalize(texts);
+    const normalized = this.#fields.normalize(rewritten);
+    return this.#read(this.#fields.withUnticked(normalized));
   }
 
-  /** Names a field that is spelt in a way that cannot be read. */
+  /** Reports a field that was sent in an unsupported notation, such as `ids[0]`, and would be ignored. */
   dropped({ texts = {} }: FormBody, input: unknown): FieldProblem[] {
-    return this.#spellings.dropped(
-      { query: this.#spellings.normalize(texts), params: {}, body: undefined },
-      input,
-    );
+    const query = this.#notations.normalize(texts);
+    return this.#notations.dropped({ query, params: {}, body: undefined }, input);
   }
 
   /** Adds the files to an input, each as what `valueFor` returns. */
@@ -52,7 +53,8 @@ export class FormInput {
     const groups = Map.groupBy(files, ({ field }) => field.replace(/\[\]$/, ''));
     const entries = [...groups].map(([name, group]) => {
       const values = group.map(valueFor);
-      return [name, this.#lists.has(name) || values.length > 1 ? values : values[0]];
+      const isList = this.#lists.has(name) || values.length > 1;
+      return [name, isList ? values : values[0]];
     });
     return { ...Object(input), ...Object.fromEntries(entries) };
   }

@@ -5,8 +5,8 @@ import { must } from '../../../foundation/std/index.ts';
 import type { EndpointRequest } from '../../service/index.ts';
 import type { Operation } from '../contract.ts';
 import { limits } from '../limits.ts';
-import { mediaTypeEssence, refusal, tooLarge, withByteLimit } from './bodies.ts';
-import type { Spool, SpooledFile } from './spool.ts';
+import { bodyTooLargeError, httpError, mediaTypeEssence, withByteLimit } from './bodies.ts';
+import type { FormFileSpool, SpooledFile } from './spool.ts';
 
 type Chunks = AsyncIterable<Uint8Array>;
 type Pairs = [name: string, text: string][];
@@ -22,34 +22,37 @@ export interface FormBody {
 export async function readForm(
   { headers, http }: EndpointRequest,
   { form }: Operation,
-  spool: Spool,
+  spool: FormFileSpool,
   rawBody: Buffer | undefined,
 ): Promise<FormBody> {
   const { body, bodyBytesMax: textBytesMax } = must(http, 'HTTP for a form');
   const type = mediaTypeEssence(headers['content-type']);
+
   const isMultipart = type === 'multipart/form-data';
   const formBytesMax = typeof form === 'object' ? form.bytesMax : textBytesMax;
   const bytesMax = isMultipart ? formBytesMax : Math.min(formBytesMax, textBytesMax);
 
   if ((headers['content-encoding'] ?? 'identity') !== 'identity') {
-    throw refusal(415, 'Send the form without Content-Encoding.');
+    throw httpError(415, 'Send the form without Content-Encoding.');
   }
-  if (Number(headers['content-length']) > bytesMax) throw tooLarge(bytesMax);
-  const chunks = withByteLimit(rawBody === undefined ? body : [rawBody], bytesMax, tooLarge);
+
+  if (Number(headers['content-length']) > bytesMax) throw bodyTooLargeError(bytesMax);
+  const chunks = withByteLimit(rawBody === undefined ? body : [rawBody], bytesMax, bodyTooLargeError);
 
   if (isMultipart) return readParts(chunks, String(headers['content-type']), spool, textBytesMax);
+
   const text = decode(await buffer(chunks));
   if (type === 'application/x-www-form-urlencoded') return { texts: grouped(parsePairs(text)), files: [] };
   if (text === '') return { json: undefined, files: [] };
   if (type === 'application/json') return { json: parseJson(text), files: [] };
-  throw refusal(415, 'The Content-Type must be that of a form, or application/json.');
+  throw httpError(415, 'The Content-Type must be that of a form, or application/json.');
 }
 
 function decode(bytes: Buffer): string {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
   } catch {
-    throw refusal(400, 'The form is not UTF-8 text.');
+    throw httpError(400, 'The form is not UTF-8 text.');
   }
 }
 
@@ -57,6 +60,7 @@ function decode(bytes: Buffer): string {
 function parsePairs(text: string): Pairs {
   const pairs = text.split('&', limits.formPartsMax + 1);
   if (pairs.length > limits.formPartsMax) throw tooManyParts();
+
   try {
     return pairs
       .filter((pair) => pair !== '')
@@ -65,7 +69,7 @@ function parsePairs(text: string): Pairs {
         return [decodeURIComponent(name), decodeURIComponent(rest.join('='))];
       });
   } catch {
-    throw refusal(400, 'The form is not percent-encoded UTF-8. Give its page <meta charset="utf-8">.');
+    throw httpError(400, 'The form is not percent-encoded UTF-8. Give its page <meta charset="utf-8">.');
   }
 }
 
@@ -76,31 +80,35 @@ function parseJson(text: string): unknown {
       return value;
     });
   } catch {
-    throw refusal(400, 'The body is not valid JSON.');
+    throw httpError(400, 'The body is not valid JSON.');
   }
 }
 
 function grouped(pairs: Pairs): EndpointRequest['query'] {
   const groups = [...Map.groupBy(pairs, ([name]) => name)].filter(([name]) => name !== '__proto__');
-  return Object.fromEntries(
-    groups.map(([name, all]) => [name, all.length === 1 ? all[0]?.[1] : all.map(([, text]) => text)]),
-  ) as EndpointRequest['query'];
+  const entries = groups.map(([name, group]) => {
+    const texts = group.map(([, text]) => text);
+    return [name, texts.length === 1 ? texts[0] : texts];
+  });
+  return Object.fromEntries(entries) as EndpointRequest['query'];
 }
 
-const tooManyParts = (): Error => refusal(413, `A form may have ${limits.formPartsMax} fields and files.`);
+const tooManyParts = (): Error =>
+  httpError(413, `A form may have ${limits.formPartsMax} fields and files.`);
 
 const malformed = (cause: unknown): Error =>
-  refusal(400, `The multipart form is malformed: ${(cause as Error).message}`);
+  httpError(400, `The multipart form is malformed: ${(cause as Error).message}`);
 
 async function readParts(
   chunks: Chunks,
   type: string,
-  spool: Spool,
+  spool: FormFileSpool,
   textBytesMax: number,
 ): Promise<FormBody> {
   const parser = await parserFor(type, textBytesMax);
   const source = Readable.from(chunks, { objectMode: false });
   const { promise: parsed, resolve, reject } = Promise.withResolvers<void>();
+
   const pairs: Pairs = [];
   const parts: Readable[] = [];
   const files: Promise<SpooledFile>[] = [];
@@ -109,8 +117,9 @@ async function readParts(
   parser.on('field', (name = '', text, _isNameCut, isTextCut) => {
     textBytes += Buffer.byteLength(name + text);
     if (!isTextCut && textBytes <= textBytesMax) pairs.push([name, text]);
-    else reject(refusal(413, `The fields of a form, without its files, may have ${textBytesMax} bytes.`));
+    else reject(httpError(413, `The fields of a form, without its files, may have ${textBytesMax} bytes.`));
   });
+
   parser.on('file', (field = '', part, name = '', _encoding, mediaType) => {
     part.on('error', (error) => reject(malformed(error)));
     const file = spool.add({ field, name: fileNameOf(name), type: mediaTypeEssence(mediaType) }, part);
@@ -118,6 +127,7 @@ async function readParts(
     parts.push(part);
     files.push(file);
   });
+
   parser.on('partsLimit', () => reject(tooManyParts()));
   parser.on('error', (error) => reject(malformed(error)));
   parser.on('finish', resolve);

@@ -7,13 +7,13 @@ import {
 import { must } from '../../../foundation/std/index.ts';
 import { type EndpointRequest, wantsEnvelope } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
-import { choicesOf, fieldsOf, jsonSchemaOf, listOf } from '../openapi/json-schema.ts';
-import { jsonInputParameter, textOf, urlReader } from '../url.ts';
-import { BrowserFields } from './browser-fields.ts';
+import { arraySchemaOf, choicesOf, fieldsOf, jsonSchemaOf } from '../openapi/json-schema.ts';
+import { jsonInputParameter, urlReader, urlTextOf } from '../url.ts';
 import type { OperationRequest } from './exchange.ts';
 import type { FormBody } from './form.ts';
 import { FormInput } from './form-input.ts';
-import { QuerySpellings } from './query-spellings.ts';
+import { HtmlFormFields } from './html-form-fields.ts';
+import { QueryNotations } from './query-notations.ts';
 
 type Request = Pick<EndpointRequest, 'params' | 'query' | 'body'>;
 
@@ -21,7 +21,7 @@ export interface ValidRequest {
   readonly input: unknown;
   /** What identifies the request for an idempotency key, as JSON. */
   readonly sent: unknown;
-  /** The declared cookies as they were sent. They tell anonymous visitors with the same key apart. */
+  /** The declared cookies as sent. They distinguish anonymous callers that use the same idempotency key. */
   readonly sentCookies: unknown;
   /** The request, with its declared headers and cookies replaced by the output of their schemas. */
   readonly request: OperationRequest;
@@ -54,20 +54,21 @@ export function requestReader(
         problems.push(...texts.problems.map((each) => ({ ...each, field: `${part}.${each.field}` })));
         continue;
       }
+
       request = { ...request, [part]: { ...given[part], ...(texts.value as object) } };
       if (part === 'headers' && isDeclared) sent = [sent, readings[0]];
       if (part === 'cookies') sentCookies = isDeclared ? readings[0] : texts.value;
     }
-    return input.problems || problems.length > 0
-      ? { problems }
-      : { input: input.value, sent, sentCookies, request };
+
+    if (input.problems || problems.length > 0) return { problems };
+    return { input: input.value, sent, sentCookies, request };
   };
 }
 
 interface Accepted {
   readonly sent: unknown;
   readonly input: Validated<unknown>;
-  /** The fields that were sent in a way that cannot be read. */
+  /** Fields that were sent in an unsupported notation, and that the schema has therefore ignored. */
   readonly dropped?: readonly FieldProblem[] | undefined;
 }
 
@@ -77,8 +78,8 @@ function validatingReader(
   const { method, hasBody, operation } = binding;
   const { input: schema } = operation;
   const read = inputReader(binding);
-  if (schema === undefined || (hasBody && !operation.form))
-    return (raw) => acceptedInput(schema, read(raw));
+  const isJsonBody = hasBody && !operation.form;
+  if (schema === undefined || isJsonBody) return (raw) => acceptedInput(schema, read(raw));
 
   if (hasBody) {
     const forms = new FormInput(binding, schema);
@@ -86,6 +87,7 @@ function validatingReader(
       const form = must(given, 'the body of a form');
       const fields = forms.bodies(form).flatMap((body) => read({ params, query, body }));
       const readings = fields.map((each) => forms.withFiles(each, form.files, ({ file }) => file));
+
       const { sent, input } = await acceptedInput(schema, readings);
       return {
         sent: forms.withFiles(sent, form.files, ({ file, sha256 }) => [file.name, file.type, sha256]),
@@ -95,12 +97,13 @@ function validatingReader(
     };
   }
 
-  const spellings = new QuerySpellings(binding);
-  // A blank filter of a DELETE must not become no filter.
-  const fields = method === 'GET' ? new BrowserFields(schema) : undefined;
+  const notations = new QueryNotations(binding);
+  // Blank fields are dropped only for GET. For a DELETE, dropping a blank filter could delete everything.
+  const fields = method === 'GET' ? new HtmlFormFields(schema) : undefined;
   return async ({ params, query: given, body }, { headers }) => {
-    let query = spellings.normalize(given);
-    // A typed client means what it sends.
+    let query = notations.normalize(given);
+
+    // A typed client sends no blank or checkbox fields of an HTML form, so its query is taken literally.
     if (fields !== undefined && !wantsEnvelope(headers)) {
       query = fields.normalize(query);
       if (operation.form) query = fields.withUnticked(query);
@@ -108,7 +111,7 @@ function validatingReader(
 
     const raw = { params, query, body };
     const { sent, input } = await acceptedInput(schema, read(raw));
-    return { sent, input, dropped: input.problems ? undefined : spellings.dropped(raw, input.value) };
+    return { sent, input, dropped: input.problems ? undefined : notations.dropped(raw, input.value) };
   };
 }
 
@@ -121,25 +124,29 @@ function partReader(schema: Schema, ignoresCase: boolean) {
   const read = urlReader(schema, false);
   return (texts: Texts) => {
     const entries = (names ?? Object.keys(texts)).map((name) => {
-      return [name, texts[ignoresCase ? name.toLowerCase() : name]];
+      const key = ignoresCase ? name.toLowerCase() : name;
+      return [name, texts[key]];
     });
     const present = Object.fromEntries(entries.filter(([, text]) => text !== undefined));
     return { readings: read(present), isDeclared: names !== undefined };
   };
 }
 
-/** Assembles an input as JSON from the path, and the query or the body: once for each branch of a union. */
+/** Assembles candidate inputs from the path and the query or body, one for each branch of a union schema. */
 type InputReader = (request: Request) => readonly unknown[];
 
 function inputReader(binding: Binding): InputReader {
   const { params, hasBody, operation } = binding;
   if (operation.input === undefined) return () => [undefined];
   if (hasBody && params.length === 0) return ({ body }) => [body];
+
   const read = urlReader(operation.input, hasBody);
   const segmentsOf = segmentReader(operation.input, params);
+
   return (request) => {
     const { body = {} } = hasBody ? request : {};
-    if (typeof body !== 'object' || body === null || Array.isArray(body)) return [body];
+    const isObject = typeof body === 'object' && body !== null && !Array.isArray(body);
+    if (!isObject) return [body];
 
     const exact = exactFieldsOf(request);
     if (hasBody) {
@@ -151,43 +158,50 @@ function inputReader(binding: Binding): InputReader {
     }
 
     if (exact === undefined) return read({ ...request.query, ...segmentsOf(request.params) });
-    const covered = new Set([jsonInputParameter, ...Object.keys(exact).map(textOf)]);
+
+    const covered = new Set([jsonInputParameter, ...Object.keys(exact).map(urlTextOf)]);
     const others = Object.entries(request.query).filter(([name]) => !covered.has(name));
     if (others.length === 0) return [exact];
+
     return read(Object.fromEntries(others)).map((fields) => ({ ...fields, ...exact }));
   };
 }
 
-/** A segment of the path cannot be repeated as a parameter can, so a list in one is JSON. */
+/** Reads the path parameters. A list is written as JSON there, because a segment cannot be repeated. */
 function segmentReader(
   schema: Schema,
   names: readonly string[],
 ): (params: Request['params']) => Request['query'] {
   const root = jsonSchemaOf(schema, 'input') ?? {};
   const fields = fieldsOf(root, root);
-  const lists = names.filter((name) => listOf(fields.get(name)?.schema ?? {}, root));
+  const lists = names.filter((name) => arraySchemaOf(fields.get(name)?.schema ?? {}, root));
   if (lists.length === 0) return (params) => params;
 
   const itemsOf = (text = ''): string | string[] => {
     try {
-      return JSON.parse(text).map(textOf);
+      return JSON.parse(text).map(urlTextOf);
     } catch {
       return text;
     }
   };
+
   return (params) => ({
     ...params,
     ...Object.fromEntries(lists.map((name) => [name, itemsOf(params[name])])),
   });
 }
 
-/** The fields must agree with the path, on which the gateway and hooks may have based a decision. */
+/**
+ * Parses the `_json` query parameter. It is ignored unless it agrees with the path, because the gateway or a
+ * hook may have authorized the request by its path.
+ */
 function exactFieldsOf({ query, params }: Request): Record<string, unknown> | undefined {
   const text = query[jsonInputParameter];
   if (typeof text !== 'string') return undefined;
+
   try {
     const fields = JSON.parse(text);
-    const agrees = Object.entries(params).every(([name, segment]) => textOf(fields[name]) === segment);
+    const agrees = Object.entries(params).every(([name, segment]) => urlTextOf(fields[name]) === segment);
     return agrees && typeof fields === 'object' && fields !== null ? fields : undefined;
   } catch {
     return undefined;
@@ -198,10 +212,13 @@ function exactFieldsOf({ query, params }: Request): Record<string, unknown> | un
 async function acceptedInput(schema: Schema | undefined, readings: readonly unknown[]): Promise<Accepted> {
   let best: { sent: unknown; input: Validated<unknown> } = { sent: undefined, input: { value: undefined } };
   if (schema === undefined) return best;
+
   for (const sent of readings) {
     const input = await validateJson(schema, sent);
     if (input.problems === undefined) return { sent, input };
-    if (input.problems.length < (best.input.problems?.length ?? Infinity)) best = { sent, input };
+
+    const fewestProblems = best.input.problems?.length ?? Infinity;
+    if (input.problems.length < fewestProblems) best = { sent, input };
   }
   return best;
 }

@@ -1,6 +1,6 @@
 import type { Schema } from '../../../foundation/schema/index.ts';
 import type { Endpoint } from '../../service/index.ts';
-import { type Api, type Binding, hasOwnBody } from '../contract.ts';
+import { type Api, type Binding, needsHttpTransport } from '../contract.ts';
 import { type JsonSchema, jsonSchemaOf } from '../openapi/json-schema.ts';
 import { type OperationSummary, operationsPath } from '../wire.ts';
 
@@ -9,7 +9,8 @@ export function operationListEndpoint({ bindings }: Api, hasAuthenticate: boolea
   let operations: OperationSummary[] | undefined;
   const handle = async () => {
     operations ??= bindings.map(summaryOf);
-    return { status: 200, body: { operations, ...(hasAuthenticate && { hasAuthenticate }) } };
+    const body = hasAuthenticate ? { operations, hasAuthenticate } : { operations };
+    return { status: 200, body };
   };
   return { method: 'GET', path: operationsPath, isInternal: true, handle };
 }
@@ -17,8 +18,10 @@ export function operationListEndpoint({ bindings }: Api, hasAuthenticate: boolea
 function summaryOf({ operation, params, hasBody, ...rest }: Binding): OperationSummary {
   const { input, errors = {}, summary, idempotencyKey, timeoutMs } = operation;
   const described = { ...rest, errors: Object.keys(errors), summary };
-  // A handler that only watches for its client's departure still exchanges plain JSON.
-  if (hasOwnBody({ ...operation, abortable: false })) return described;
+
+  // `abortable` is ignored, because such an operation still exchanges plain JSON that the console can send.
+  if (needsHttpTransport({ ...operation, abortable: false })) return described;
+
   const hasKeyHeader = idempotencyKey === 'header';
   return {
     ...described,

@@ -14,7 +14,7 @@ export interface Notifications {
   notify(topic: string): void;
   /**
    * Yields at once, and again after each notification until `signal` is aborted. Notifications that arrive
-   * while the loop's body runs count as one. It may also yield without one.
+   * while the loop's body runs count as one. It may also yield when there has been no notification.
    */
   watch(topic: string, signal: AbortSignal): AsyncGenerator<void, void>;
 }
@@ -23,7 +23,7 @@ const path = '/_holdfast/notifications';
 
 interface Peer {
   readonly calls: Calls;
-  /** The topics that wait for the request in flight; undefined if there is none. */
+  /** The topics to send after the request in flight. It is undefined while no request is in flight. */
   unsent: Set<string> | undefined;
 }
 
@@ -61,6 +61,7 @@ export class Notifier {
   held(): { readonly notifications: Notifications; release(): void } {
     const topics = new Set<string>();
     let notify = (topic: string): void => void topics.add(topic);
+
     return {
       notifications: { watch: this.notifications.watch, notify: (topic) => notify(checked(topic)) },
       release: () => {
@@ -74,6 +75,7 @@ export class Notifier {
     this.#unwatch?.();
     this.#unwatch = () => {};
     this.#early = undefined;
+
     const peers = [...this.#peers.values()];
     this.#peers.clear();
     await Promise.all(peers.map(({ calls }) => calls.close()));
@@ -102,8 +104,10 @@ export class Notifier {
     const wake = (): void => woken.resolve();
     const watchers = this.#watchers.get(topic) ?? new Set();
     this.#watchers.set(topic, watchers.add(wake));
+
     const unsubscribe = relay?.subscribe(topic, wake);
     signal.addEventListener('abort', wake);
+
     try {
       while (!signal.aborted) {
         yield;
@@ -135,12 +139,14 @@ export class Notifier {
     const listed = new Map(instances.map((each) => [`${each.id} ${each.incarnation}`, each]));
     const gone = [...this.#peers].filter(([key]) => !listed.has(key));
     const added = [...listed].filter(([key]) => !this.#peers.has(key));
+
     for (const [key, { calls }] of gone) {
       this.#peers.delete(key);
       calls.close().catch(ignore);
     }
+
     for (const [key, instance] of added) {
-      // An instance that takes no new calls may still have watchers.
+      // The instance is presented as ready, because a draining instance may still have watchers.
       const only: Discovery = {
         watch(_service, listener) {
           listener({ status: 'known', instances: [{ ...instance, state: 'ready', weight: 1 }] });
@@ -151,26 +157,36 @@ export class Notifier {
       this.#peers.set(key, peer);
       if (this.#early?.size) void this.#send(peer, this.#early);
     }
+
     this.#early = undefined;
-    if (gone.length + added.length > 0) for (const topic of this.#watchers.keys()) this.#wake(topic);
+    const hasChanged = gone.length + added.length > 0;
+    if (hasChanged) {
+      for (const topic of this.#watchers.keys()) this.#wake(topic);
+    }
   }
 
   /** One request at a time goes to a peer, with all the topics that have come up meanwhile. */
   async #send(peer: Peer, topics: Iterable<string>): Promise<void> {
     const isBusy = peer.unsent !== undefined;
     peer.unsent ??= new Set();
-    for (const topic of topics) if (peer.unsent.size < limits.topicsMax) peer.unsent.add(topic);
+    for (const topic of topics) {
+      if (peer.unsent.size < limits.topicsMax) peer.unsent.add(topic);
+    }
     if (isBusy) return;
+
     const { name, env, host } = this.#context;
     const headers = keyHeaders(env.clusterKey);
-    // The deadline of the request that called `notify` does not apply.
+
     while (peer.unsent.size > 0) {
       const json = [...peer.unsent];
       peer.unsent.clear();
+
+      // A new context keeps the deadline of the request that called `notify` from applying.
       const context = new CallContext({ random: host.random });
-      const terms = { headers, context, idempotent: true, timeoutMs: limits.notificationTimeoutMs };
-      await peer.calls.request(name, { method: 'POST', path, json, ...terms }).catch(ignore);
+      const options = { headers, context, idempotent: true, timeoutMs: limits.notificationTimeoutMs };
+      await peer.calls.request(name, { method: 'POST', path, json, ...options }).catch(ignore);
     }
+
     peer.unsent = undefined;
   }
 }

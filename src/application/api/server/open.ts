@@ -4,17 +4,17 @@ import { type AnyJobOptions, openJobs, usesJobs } from '../../jobs/index.ts';
 import type { Endpoint, ServiceContext } from '../../service/index.ts';
 import type { Action, TransactionDefinitions } from '../../transactions/index.ts';
 import { createClient, type Send } from '../client/client.ts';
-import { type Api, type Binding, hasOwnBody } from '../contract.ts';
+import { type Api, type Binding, needsHttpTransport } from '../contract.ts';
 import { limits } from '../limits.ts';
 import type { AuthenticationRequest, OperationRequest } from './exchange.ts';
 import { hideForeignError } from './foreign-errors.ts';
 import { operationListEndpoint } from './listing.ts';
 import { Notifier } from './notifications.ts';
-import { type AnyHandler, endpointOf, type OperationParts } from './operation.ts';
-import { openUsers } from './users.ts';
+import { type AnyHandler, type OperationParts, operationEndpointOf } from './operation.ts';
+import { openUserIdentifier } from './users.ts';
 
-/** The options of `implement` without their types. */
-export interface OpenOptions
+/** The options of `implement`, with their type parameters erased. */
+export interface UntypedImplementation
   extends AnyEventOptions,
     AnyJobOptions,
     Pick<OperationParts, 'authorize' | 'middleware' | 'idempotencyScope' | 'errorBody'> {
@@ -39,7 +39,7 @@ export interface OpenedService {
 
 export async function openService(
   api: Api,
-  options: OpenOptions,
+  options: UntypedImplementation,
   context: ServiceContext,
 ): Promise<OpenedService> {
   const { name, bindings } = api;
@@ -55,19 +55,11 @@ export async function openService(
   const notifier = new Notifier(context);
   Object.assign(scope, { state, notifications: notifier.notifications }, clients);
 
-  const closers: (() => unknown)[] = [];
-  const close = async (): Promise<void> => {
-    // Consumers and sagas use the state until they have ended.
-    await Promise.all(closers.splice(0).map((closer) => closer())).finally(() => options.stop?.(state));
-  };
-
-  const owned = <Part extends { close(): unknown }>(part: Part): Part => {
-    closers.push(() => part.close());
-    return part;
-  };
+  const { owned, close } = partOwner(() => options.stop?.(state));
 
   try {
     owned(notifier);
+
     const retentionMs = options.sagaRetentionMs;
     const sagas =
       options.sagas &&
@@ -80,23 +72,26 @@ export async function openService(
 
     const hasAuth = bindings.some(({ auth }) => auth !== 'none');
     const own = options.authenticate && authenticator(options, scope);
-    const users = hasAuth ? owned(await openUsers(name, context, own)) : undefined;
+    const users = hasAuth ? owned(await openUserIdentifier(name, context, own)) : undefined;
 
     const keys = hasIdempotencyKeys(api) ? await import('../idempotency/idempotency.ts') : undefined;
     const store = keys && owned(await keys.IdempotencyStore.open(name, context, idempotencyRetentionMs));
 
-    const needsTransfers = bindings.some(({ operation }) => hasOwnBody(operation));
+    const needsTransfers = bindings.some(({ operation }) => needsHttpTransport(operation));
     const files = needsTransfers ? await import('./transfers.ts') : undefined;
-    const transfers = files && owned(new files.Transfers(context));
+    const transfers = files && owned(new files.TransferRunner(context));
+
     const parts = { ...options, api, context, scope, clients, users, store, notifier, transfers };
     const endpoints = bindings
-      .map((each) => endpointOf(each, handlers[each.name] as AnyHandler, parts))
+      .map((each) => operationEndpointOf(each, handlers[each.name] as AnyHandler, parts))
       .map(hidingForeignErrors);
     context.meter.gauge(operationCount, [], (report) => report(bindings.length));
-    // Steps may publish, so they resume only now that the outbox is open.
+
+    // Saga steps and actions may publish events, so they start only after the event outbox is open.
     const actions = participant && owned(participant.serve(options.actions?.(scope) ?? {}));
     sagas?.resume();
     jobs?.start();
+
     const internal = [
       ...[events, sagas, actions, jobs].flatMap((part) => part?.endpoints ?? []),
       operationListEndpoint(api, options.authenticate !== undefined),
@@ -108,7 +103,24 @@ export async function openService(
   }
 }
 
-/** Covers what runs before the handler and may call an SDK too: authentication, authorization and schemas. */
+/** Collects a service's parts. `close` closes them all, and then calls `stop`. */
+function partOwner(stop: () => unknown) {
+  const closers: (() => unknown)[] = [];
+
+  const owned = <Part extends { close(): unknown }>(part: Part): Part => {
+    closers.push(() => part.close());
+    return part;
+  };
+
+  const close = async (): Promise<void> => {
+    // `stop` comes last, because consumers and sagas use the service's state until they have ended.
+    await Promise.all(closers.splice(0).map((closer) => closer())).finally(stop);
+  };
+
+  return { owned, close };
+}
+
+/** Also hides SDK errors that are thrown before the handler: in authentication, authorization or schemas. */
 function hidingForeignErrors(endpoint: Endpoint): Endpoint {
   const rethrow = (error: unknown): never => {
     throw hideForeignError(error);
@@ -117,13 +129,14 @@ function hidingForeignErrors(endpoint: Endpoint): Endpoint {
 }
 
 const authenticator =
-  (options: OpenOptions, scope: object) =>
+  (options: UntypedImplementation, scope: object) =>
   (request: OperationRequest, { name, operation }: Binding): unknown =>
     options.authenticate?.({ ...request, operation: { ...operation, name } }, scope);
 
-function clientsOf(name: string, { uses = {} }: OpenOptions, context: ServiceContext): object {
+function clientsOf(name: string, { uses = {} }: UntypedImplementation, context: ServiceContext): object {
   const call: Send = (service, request) => context.calls.request(service, request);
   const fetch: ServiceContext['calls']['fetch'] = (input, init) => context.calls.fetch(input, init);
+
   const clients = Object.entries(uses).map(([alias, used]) => {
     if (alias in context || ['user', 'fail', 'tx', 'sagas'].includes(alias)) {
       const text = `uses.${alias} of ${name} would hide the context's own ${alias}: choose another name.`;

@@ -8,19 +8,19 @@ import {
   type ServiceContext,
   wantsEnvelope,
 } from '../../service/index.ts';
-import { type Api, type Binding, hasOwnBody, statusesOf } from '../contract.ts';
+import { type Api, type Binding, needsHttpTransport, successStatusesOf } from '../contract.ts';
 import { ApiError, statusAndCodeOf } from '../errors.ts';
 import type { KeyedRequest } from '../idempotency/entry.ts';
 import type { IdempotencyStore, KeyedContext } from '../idempotency/idempotency.ts';
 import type { AnyUser, ApiErrorResponse, ErrorEnvelope } from '../wire.ts';
-import { mergeHeaders, type OperationRequest, ResponseBuilder, requestOf } from './exchange.ts';
-import { declaredFailure, failure, validatedOutput } from './failures.ts';
+import { mergeHeaders, type OperationRequest, operationRequestOf, ResponseBuilder } from './exchange.ts';
+import { declaredFailureResponse, errorResponse, validatedOutput } from './failures.ts';
 import type { FormBody } from './form.ts';
 import { requestReader, type ValidRequest } from './input.ts';
 import type { Notifier } from './notifications.ts';
-import type { TransferResult, Transfers } from './transfers.ts';
+import type { TransferResult, TransferRunner } from './transfers.ts';
 import { UnstorableValues } from './unstorable-values.ts';
-import { challengeOf, refuseForgery, type Users } from './users.ts';
+import { refuseForgery, type UserIdentifier, unauthenticatedResponse } from './users.ts';
 
 export type AnyHandler = (input: unknown, context: object) => unknown;
 export type AnyMiddleware = (context: object, next: (added?: object) => Promise<unknown>) => unknown;
@@ -32,12 +32,12 @@ export interface OperationParts {
   readonly context: ServiceContext;
   /** The service's context with its state and its clients, which handlers get. */
   readonly scope: object;
-  /** The clients of `uses`, which hide other members of the same name. */
+  /** The clients from `uses`. Each takes precedence over a context member of the same name. */
   readonly clients: object;
-  readonly users: Users | undefined;
+  readonly users: UserIdentifier | undefined;
   readonly store: IdempotencyStore | undefined;
   readonly notifier: Notifier;
-  readonly transfers: Transfers | undefined;
+  readonly transfers: TransferRunner | undefined;
   readonly authorize?: Readonly<Record<string, AnyAuthorizer | undefined>> | undefined;
   readonly middleware?: readonly AnyMiddleware[] | undefined;
   readonly idempotencyScope?: ((context: object) => unknown) | undefined;
@@ -53,18 +53,25 @@ interface Admitted extends ValidRequest {
 }
 
 /** Wraps a handler with authentication, authorization, validation, middleware and deduplication, in order. */
-export function endpointOf(binding: Binding, handler: AnyHandler, parts: OperationParts): Endpoint {
+export function operationEndpointOf(
+  binding: Binding,
+  handler: AnyHandler,
+  parts: OperationParts,
+): Endpoint {
   const { method, path, isPublic, hasBody, operation } = binding;
   const { upload, rawBody, input, form } = operation;
+
+  const hasFormBody = Boolean(form && hasBody);
+  const hasOnlyRawBody = rawBody === true && !(input && hasBody);
   const served = new ServedOperation(binding, handler, parts);
+
   return {
     method,
     path,
     isInternal: !isPublic,
     callers: { names: operation.callers ?? everyService, option: `the callers of ${binding.name}` },
-    needsHttp: hasOwnBody(operation),
-    readsBody:
-      upload !== undefined || Boolean(form && hasBody) || (rawBody === true && !(input && hasBody)),
+    needsHttp: needsHttpTransport(operation),
+    readsBody: upload !== undefined || hasFormBody || hasOnlyRawBody,
     ignoresBody: operation.ignoresBody === true,
     handle: (request) => served.handle(request),
   };
@@ -83,7 +90,7 @@ class ServedOperation {
     this.#binding = binding;
     this.#handler = handler;
     this.#parts = parts;
-    this.#statuses = statusesOf(binding.operation);
+    this.#statuses = successStatusesOf(binding.operation);
     this.#read = requestReader(binding);
 
     const isAtomic = typeof binding.operation.idempotencyKey === 'function';
@@ -102,6 +109,7 @@ class ServedOperation {
   ): EndpointResponse {
     const { status, headers, body } = response;
     if (status < 400) return response;
+
     const error = {
       status,
       operation: this.#binding.name,
@@ -113,17 +121,25 @@ class ServedOperation {
   async #respond(raw: EndpointRequest): Promise<EndpointResponse> {
     const { name, method, auth, operation } = this.#binding;
     const { api, users, transfers, authorize = {} } = this.#parts;
-    let request = requestOf(method, raw);
+
+    let request = operationRequestOf(method, raw);
     refuseForgery(api, operation, request, users);
     if (operation.rawBody)
       request = { ...request, rawBody: await must(transfers, 'transfers').rawBody(raw) };
+
     const user =
       auth === 'none' ? undefined : await must(users, 'users').identify(request, this.#binding, raw);
-    if (user === undefined && auth === 'required') return challengeOf(api, must(users, 'users'));
-    if (Object.hasOwn(authorize, name) && (await authorize[name]?.(user, raw.params)) !== true)
-      throw new HoldfastError('permission_denied', 'You are not allowed to do that.');
+    if (user === undefined && auth === 'required')
+      return unauthenticatedResponse(api, must(users, 'users'));
 
-    if (!(operation.form && this.#binding.hasBody)) return this.#admit(raw, request, user, undefined);
+    if (Object.hasOwn(authorize, name)) {
+      const verdict = await authorize[name]?.(user, raw.params);
+      if (verdict !== true) throw new HoldfastError('permission_denied', 'You are not allowed to do that.');
+    }
+
+    const hasFormBody = operation.form && this.#binding.hasBody;
+    if (!hasFormBody) return this.#admit(raw, request, user, undefined);
+
     const admit = (form: FormBody): Promise<EndpointResponse> => this.#admit(raw, request, user, form);
     return must(transfers, 'transfers').withForm(raw, operation, request.rawBody, admit);
   }
@@ -136,16 +152,19 @@ class ServedOperation {
   ): Promise<EndpointResponse> {
     const { operation } = this.#binding;
     const { api } = this.#parts;
+
     const valid = await this.#read(raw, request, form);
     if (valid.problems !== undefined) {
       const message = `Invalid input: ${describeProblems(valid.problems)}`;
       const status = operation.invalidStatus ?? api.invalidStatus ?? 400;
-      return failure(status, { code: 'invalid_argument', message, fields: valid.problems });
+      return errorResponse(status, { code: 'invalid_argument', message, fields: valid.problems });
     }
+
     const admitted = { ...valid, raw, user };
     const response = this.#parts.middleware?.length
       ? this.#wrapped(admitted)
       : this.#execute(admitted, undefined);
+
     const unstorable = this.#unstorable;
     return unstorable ? response.catch((error: unknown) => unstorable.rethrow(error)) : response;
   }
@@ -174,7 +193,9 @@ class ServedOperation {
       throw new TypeError('Middleware must return what next() returns, or throw.');
     };
 
-    const outcome = await enter(0, {}).catch((error: unknown) => declaredFailure(this.#binding, error));
+    const outcome = await enter(0, {}).catch((error: unknown) =>
+      declaredFailureResponse(this.#binding, error),
+    );
     return { ...outcome, headers: mergeHeaders(response.headers, outcome.headers) };
   }
 
@@ -186,9 +207,10 @@ class ServedOperation {
       response = new ResponseBuilder(this.#statuses, admitted.request);
       return this.#run(admitted, this.#contextOf(admitted, added, { ...own, response }), response);
     };
+
     const failed = async (error: unknown): Promise<EndpointResponse> => {
       this.#unstorable?.note(error);
-      return { ...(await declaredFailure(this.#binding, error)), headers: response?.headers };
+      return { ...(await declaredFailureResponse(this.#binding, error)), headers: response?.headers };
     };
     if (operation.idempotencyKey === undefined) return run().catch(failed);
 
@@ -239,11 +261,14 @@ class ServedOperation {
     const { output, responseHeaders } = operation;
     const invoke = (own?: object) =>
       this.#handler(admitted.input, own ? Object.assign(context, own, this.#parts.clients) : context);
-    const result: TransferResult = hasOwnBody(operation)
+
+    const result: TransferResult = needsHttpTransport(operation)
       ? await must(this.#parts.transfers, 'transfers').run(this.#binding, admitted.raw, response, invoke)
       : { value: await invoke() };
+
     const { value, content, headers } = result;
-    if (result.status === 416) return { status: 416, headers, body: result.body };
+    const isRangeUnsatisfiable = result.status === 416;
+    if (isRangeUnsatisfiable) return { status: 416, headers, body: result.body };
 
     const hasOutput = output && content === undefined;
     const body = hasOutput ? await validatedOutput(output, value, `The output of ${name}`) : undefined;
@@ -251,8 +276,9 @@ class ServedOperation {
       const given = { ...admitted.outer?.given, ...response.given };
       await validatedOutput(responseHeaders, given, `The set of headers of ${name}`);
     }
-    const status =
-      hasOutput && body === undefined ? 204 : (result.status ?? response.chosenStatus ?? this.#statuses[0]);
+
+    const isEmptyOutput = hasOutput && body === undefined;
+    const status = isEmptyOutput ? 204 : (result.status ?? response.chosenStatus ?? this.#statuses[0]);
     const all = headers ? mergeHeaders(headers, response.headers) : response.headers;
     return { status: status as number, body, headers: all, content };
   }
@@ -264,6 +290,7 @@ class ServedOperation {
   ): object {
     const { scope, clients } = this.#parts;
     const { user, request } = admitted;
+
     // Cloning an object that has all the members is several times faster than adding them one by one.
     this.#template ??= {
       ...scope,
@@ -272,6 +299,7 @@ class ServedOperation {
       response: undefined,
       fail: this.#fail,
     };
+
     const made = Object.assign({ ...this.#template }, { user, request }, added, own, clients);
     return 'database' in made ? made : Object.defineProperty(made, 'database', this.#noDatabase);
   }

@@ -1,18 +1,18 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { type Binding, statusesOf } from '../contract.ts';
+import { type Binding, successStatusesOf } from '../contract.ts';
 import type { ResponseBuilder } from './exchange.ts';
 
-/** `end` is the first byte that does not belong to it. */
+/** A range of bytes. `end` is exclusive. */
 export interface ByteRange {
   readonly start: number;
   readonly end: number;
 }
 
-/** Returns the `Range` header, unless the client's part may be of another version (RFC 9110, 13.1.5). */
+/** Returns the `Range` header, unless `If-Range` names another version of the file (RFC 9110, 13.1.5). */
 export function requestedRange(
   { method, operation }: Binding,
   { range, 'if-range': condition }: IncomingHttpHeaders,
-  { chosenStatus = statusesOf(operation)[0], headers = {} }: ResponseBuilder,
+  { chosenStatus = successStatusesOf(operation)[0], headers = {} }: ResponseBuilder,
 ): string | undefined {
   if (method !== 'GET' || chosenStatus !== 200) return undefined;
   if (condition === undefined) return range;
@@ -23,18 +23,24 @@ export function requestedRange(
 }
 
 /** Returns undefined for the whole file. A server may ignore a header with several ranges. */
-export function rangeOf(header: string | undefined, size: number): ByteRange | 'unsatisfiable' | undefined {
+export function parseRangeHeader(
+  header: string | undefined,
+  size: number,
+): ByteRange | 'unsatisfiable' | undefined {
   const [, first = '', last = ''] = /^bytes=(\d*)-(\d*)$/i.exec(header ?? '') ?? [];
   const isReversed = first !== '' && last !== '' && Number(first) > Number(last);
-  if (first + last === '' || isReversed || size === 0) return undefined;
+  const isAbsent = first === '' && last === '';
+  if (isAbsent || isReversed || size === 0) return undefined;
 
-  const start = first === '' ? Math.max(0, size - Number(last)) : Number(first);
-  const end = first === '' || last === '' ? size : Math.min(size, Number(last) + 1);
+  // `bytes=-500` asks for the last 500 bytes.
+  const isSuffix = first === '';
+  const start = isSuffix ? Math.max(0, size - Number(last)) : Number(first);
+  const end = isSuffix || last === '' ? size : Math.min(size, Number(last) + 1);
   return start < end ? { start, end } : 'unsatisfiable';
 }
 
 /** A stream cannot seek, so the bytes before the range are read and discarded. */
-export async function* within(
+export async function* sliceChunks(
   chunks: AsyncIterable<Uint8Array | string>,
   { start, end }: ByteRange,
 ): AsyncGenerator<Uint8Array> {

@@ -9,7 +9,7 @@ export interface SpooledFile {
   /** The name of the form's field. */
   readonly field: string;
   readonly file: File;
-  /** Of the content, which identifies the request for an idempotency key. */
+  /** The hash of the content. It stands for the file when requests with an idempotency key are compared. */
   readonly sha256: string;
 }
 
@@ -20,7 +20,7 @@ interface Description {
 }
 
 /** Holds the files of one request: in memory while they are small, and otherwise in a temporary folder. */
-export class Spool {
+export class FormFileSpool {
   #memoryBytes = 0;
   #fileCount = 0;
   #folder: Promise<string> | undefined;
@@ -36,11 +36,14 @@ export class Spool {
     try {
       for await (const chunk of chunks) {
         hash.update(chunk);
-        if (disk === undefined && this.#memoryBytes + chunk.length <= limits.formMemoryBytesMax) {
+
+        const fitsInMemory = this.#memoryBytes + chunk.length <= limits.formMemoryBytesMax;
+        if (disk === undefined && fitsInMemory) {
           this.#memoryBytes += chunk.length;
           held.push(chunk);
           continue;
         }
+
         disk ??= await this.#createFile();
         await disk.handle.writeFile(chunk);
       }
@@ -52,7 +55,7 @@ export class Spool {
     return { field, file: new File(parts, name, { type }), sha256: hash.digest('hex') };
   }
 
-  /** Deletes what is on disk. Such a file cannot be read afterwards. */
+  /** Deletes the temporary folder. Files that were written to it cannot be read afterwards. */
   async dispose(): Promise<void> {
     const folder = await this.#folder?.catch(() => undefined);
     if (folder !== undefined) await rm(folder, { recursive: true, force: true });

@@ -2,7 +2,7 @@ import { AssertionFailure } from '../../../foundation/std/index.ts';
 import { defaultErrorBody, type ServiceContext, toErrorResponse } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
 import { streamLimits } from '../limits.ts';
-import { declaredFailure, validatedOutput } from './failures.ts';
+import { declaredFailureResponse, validatedOutput } from './failures.ts';
 
 export const streamHeaders = {
   'content-type': 'text/event-stream; charset=utf-8',
@@ -26,7 +26,7 @@ export async function writeStream(
   signal: AbortSignal,
   { host: { clock }, log }: ServiceContext,
 ): Promise<AsyncIterable<string>> {
-  const { name, path, operation } = binding;
+  const { name, operation } = binding;
   signal.addEventListener('abort', stop);
 
   let next: Promise<IteratorResult<unknown>> | undefined;
@@ -34,7 +34,8 @@ export async function writeStream(
   let isReady = false;
   signal.addEventListener('abort', () => settled?.(silence));
 
-  // Unlike Promise.race, this adds nothing to a promise that stays pending through many heartbeats.
+  // Waits for the next item, or for `waitMs`. Promise.race would leak a handler on the pending item at each
+  // heartbeat.
   const within = (waitMs: number): Promise<IteratorResult<unknown> | typeof silence> => {
     if (next === undefined) {
       const pending = iterator.next();
@@ -55,12 +56,15 @@ export async function writeStream(
   };
 
   if (!signal.aborted) await within(streamLimits.firstItemMs);
+
   return (async function* (): AsyncGenerator<string, void> {
     try {
       yield ': open\n\n';
+
       while (!signal.aborted) {
         const result = await within(streamLimits.heartbeatMs);
         if (signal.aborted) return;
+
         if (result === silence) {
           yield ': alive\n\n';
           continue;
@@ -69,23 +73,37 @@ export async function writeStream(
           yield 'event: end\ndata: null\n\n';
           return;
         }
+
         next = undefined;
         const item = (await validatedOutput(operation.stream, result.value, `An item of ${name}`)) ?? null;
-        const id = operation.cursor && `id: ${encodeURIComponent(operation.cursor(item as never))}\n`;
-        yield `${id ?? ''}data: ${JSON.stringify(item)}\n\n`;
+        yield itemEvent(binding, item);
       }
     } catch (thrown) {
       if (signal.aborted) return;
-      const { body } = await declaredFailure(binding, thrown).catch((error: unknown) => {
-        // A bug ends the process, as it does in any other handler.
-        if (error instanceof AssertionFailure) queueMicrotask(() => Promise.reject(error));
-        const response = toErrorResponse(error);
-        if (response.status >= 500) log.error({ endpoint: path, status: 'error', error });
-        return { body: defaultErrorBody(response) };
-      });
+      const { body } = await declaredFailureResponse(binding, thrown).catch((error: unknown) =>
+        unexpectedFailure(binding, error, log),
+      );
       yield `event: failure\ndata: ${JSON.stringify(body)}\n\n`;
     } finally {
       stop();
     }
   })();
+}
+
+function itemEvent({ operation }: Binding, item: unknown): string {
+  const id = operation.cursor && `id: ${encodeURIComponent(operation.cursor(item as never))}\n`;
+  return `${id ?? ''}data: ${JSON.stringify(item)}\n\n`;
+}
+
+function unexpectedFailure(
+  { path }: Binding,
+  error: unknown,
+  log: ServiceContext['log'],
+): { body: unknown } {
+  // A failed assertion is rethrown as an unhandled rejection, to end the process as in other handlers.
+  if (error instanceof AssertionFailure) queueMicrotask(() => Promise.reject(error));
+
+  const response = toErrorResponse(error);
+  if (response.status >= 500) log.error({ endpoint: path, status: 'error', error });
+  return { body: defaultErrorBody(response) };
 }

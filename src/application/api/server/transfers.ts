@@ -4,26 +4,26 @@ import { settlesWithin } from '../../background/index.ts';
 import type { EndpointRequest, EndpointResponse, ServiceContext } from '../../service/index.ts';
 import type { Binding, Operation } from '../contract.ts';
 import { limits } from '../limits.ts';
-import { refusal, tooLarge, withByteLimit } from './bodies.ts';
-import { type Download, downloadOf } from './download.ts';
+import { bodyTooLargeError, httpError, withByteLimit } from './bodies.ts';
+import { type Download, downloadResponseOf } from './download.ts';
 import type { ResponseBuilder } from './exchange.ts';
 import { onFeed } from './feeds.ts';
 import { type FormBody, readForm } from './form.ts';
 import { requestedRange } from './range.ts';
-import { Spool } from './spool.ts';
+import { FormFileSpool } from './spool.ts';
 import { streamHeaders, writeStream } from './stream-writer.ts';
-import { uploadOf } from './upload.ts';
+import { openUpload } from './upload.ts';
 
 export interface TransferResult extends Partial<EndpointResponse> {
   readonly value?: unknown;
 }
 
 /** Runs the handlers whose request or response is not one JSON value. */
-export class Transfers {
+export class TransferRunner {
   readonly #context: ServiceContext;
   /** The streams that a drain ends at once: those that can be resumed, and feeds. */
   readonly #streams = new Set<AbortController>();
-  /** Generators that were told to end, and may still be in a `finally`, and deletions of files. */
+  /** The cleanup that `close` waits for: generators that are ending, and deletions of temporary files. */
   readonly #ending = new Set<Promise<unknown>>();
   #isDraining = false;
 
@@ -35,14 +35,14 @@ export class Transfers {
     });
   }
 
-  /** Waits for the generators to end, but not for long: one may ignore its signal. */
+  /** Waits for the pending cleanup, but with a timeout, because a generator may ignore its signal. */
   async close(): Promise<void> {
     await settlesWithin(this.#context.host.clock, Promise.all(this.#ending), limits.streamEndMs);
   }
 
   rawBody({ http }: EndpointRequest): Promise<Buffer> {
     const { body, bodyBytesMax } = must(http, 'HTTP for a raw body');
-    return buffer(withByteLimit(body, bodyBytesMax, tooLarge));
+    return buffer(withByteLimit(body, bodyBytesMax, bodyTooLargeError));
   }
 
   /** Reads a form. Its files last until `use` has settled and the response has ended. */
@@ -52,7 +52,7 @@ export class Transfers {
     rawBody: Buffer | undefined,
     use: (form: FormBody) => Promise<T>,
   ): Promise<T> {
-    const spool = new Spool();
+    const spool = new FormFileSpool();
     try {
       return await use(await readForm(raw, operation, spool, rawBody));
     } finally {
@@ -81,16 +81,21 @@ export class Transfers {
       ending.abort();
     });
 
-    const file = upload && (await uploadOf(raw, http.body, upload));
-    const value = await invoke({ signal, ...(file && { file }), ...(stream && { after: afterOf(raw) }) });
+    const file = upload && (await openUpload(raw, http.body, upload));
+    const own: Record<string, unknown> = { signal };
+    if (file) own.file = file;
+    if (stream) own.after = afterOf(raw);
+    const value = await invoke(own);
 
-    if (download && (!output || value instanceof Blob)) {
+    const isDownload = download && (!output || value instanceof Blob);
+    if (isDownload) {
       const range = requestedRange(binding, raw.headers, response);
-      const request = { operation: binding.name, terms: download, range, onClose: http.onClose };
-      return downloadOf(value as Download | Blob, { ...request, log: this.#context.log });
+      const request = { operation: binding.name, fileLimits: download, range, onClose: http.onClose };
+      return downloadResponseOf(value as Download | Blob, { ...request, log: this.#context.log });
     }
 
     if (!stream) return { value };
+
     const items = (value as AsyncIterable<unknown>)[Symbol.asyncIterator]();
     const stop = (): void => this.#awaitAtClose(Promise.resolve(items.return?.()).catch(ignore));
     const content = await writeStream(binding, items, stop, signal, this.#context);
@@ -112,6 +117,6 @@ function afterOf({ headers }: EndpointRequest): string | undefined {
   try {
     return headers['last-event-id'] ? decodeURIComponent(String(headers['last-event-id'])) : undefined;
   } catch {
-    throw refusal(400, 'Last-Event-ID must be the id of an event of this stream.');
+    throw httpError(400, 'Last-Event-ID must be the id of an event of this stream.');
   }
 }

@@ -10,8 +10,8 @@ function isUnstorableValue(error: unknown): error is Error {
 }
 
 /**
- * Turns the error for a value that the database cannot store into a refusal. After a 500, a saga would retry
- * the step and then its compensation for good. A refusal promises that nothing has happened, so this is only
+ * Turns the error for a value that the database cannot store into a 4xx response. After a 500, a saga would
+ * retry the step and then its compensation forever. A 4xx promises that nothing has happened, so this is only
  * for handlers whose whole effect is their transaction.
  */
 export class UnstorableValues {
@@ -24,12 +24,12 @@ export class UnstorableValues {
     this.#log = log;
   }
 
-  /** Takes the error of a handler that has rolled back. Middleware still gets that error unchanged. */
+  /** Records the error of a handler that has rolled back. Middleware still gets that error unchanged. */
   note(error: unknown): void {
     if (isUnstorableValue(error)) this.#rolledBack.add(error);
   }
 
-  /** Throws the refusal for an error that was noted, and any other error as it is. */
+  /** Throws `out_of_range` for an error that `note` has recorded, and any other error as it is. */
   rethrow(error: unknown): never {
     if (!this.#rolledBack.has(error as Error)) throw error;
 

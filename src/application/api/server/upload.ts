@@ -1,7 +1,13 @@
 import { buffer } from 'node:stream/consumers';
 import type { EndpointRequest } from '../../service/index.ts';
 import type { FileLimits } from '../contract.ts';
-import { allowsMediaType, mediaTypeEssence, refusal, tooLarge, withByteLimit } from './bodies.ts';
+import {
+  allowsMediaType,
+  bodyTooLargeError,
+  httpError,
+  mediaTypeEssence,
+  withByteLimit,
+} from './bodies.ts';
 
 /**
  * The body of an upload. It can be read once, and reading rejects if it is too large or breaks off.
@@ -34,27 +40,30 @@ const signatures: Readonly<Record<string, RegExp>> = {
 };
 const signatureBytesMax = 12;
 
-export async function uploadOf(
+export async function openUpload(
   { headers }: EndpointRequest,
   chunks: AsyncIterable<Uint8Array>,
-  terms: FileLimits,
+  fileLimits: FileLimits,
 ): Promise<Upload> {
   const claimed = mediaTypeEssence(headers['content-type']);
-  if (claimed.startsWith('multipart/') || (headers['content-encoding'] ?? 'identity') !== 'identity') {
-    throw refusal(415, 'Send the file itself as the body, without a multipart form or Content-Encoding.');
+  const isEncoded = (headers['content-encoding'] ?? 'identity') !== 'identity';
+  if (claimed.startsWith('multipart/') || isEncoded) {
+    throw httpError(415, 'Send the file itself as the body, without a multipart form or Content-Encoding.');
   }
+
   const wrongType = (): Error =>
-    refusal(415, `The Content-Type must be the file's own, and match ${terms.types?.join(' or ')}.`);
+    httpError(415, `The Content-Type must be the file's own, and match ${fileLimits.types?.join(' or ')}.`);
+
   // A generated client sends the range that OpenAPI lists, such as `image/*`.
   const isRange = claimed.endsWith('/*');
-  if (!isRange && !allowsMediaType(terms, claimed)) throw wrongType();
+  if (!isRange && !allowsMediaType(fileLimits, claimed)) throw wrongType();
 
   const size = headers['content-length'] === undefined ? undefined : Number(headers['content-length']);
-  if ((size ?? 0) > terms.bytesMax) throw tooLarge(terms.bytesMax);
+  if ((size ?? 0) > fileLimits.bytesMax) throw bodyTooLargeError(fileLimits.bytesMax);
 
-  const whole = withByteLimit(chunks, terms.bytesMax, tooLarge);
+  const whole = withByteLimit(chunks, fileLimits.bytesMax, bodyTooLargeError);
   const { type, source } = isRange ? await recognize(whole) : { type: claimed, source: whole };
-  if (!allowsMediaType(terms, type)) {
+  if (!allowsMediaType(fileLimits, type)) {
     await whole.return(undefined);
     throw wrongType();
   }
@@ -70,7 +79,7 @@ export async function uploadOf(
   return { type, size, body, bytes: () => buffer(body) };
 }
 
-/** Reads the type from the first bytes, and returns all bytes again. */
+/** Detects the media type from the first bytes. `source` yields the whole body, including those bytes. */
 async function recognize(
   chunks: AsyncGenerator<Uint8Array>,
 ): Promise<{ type: string; source: AsyncGenerator<Uint8Array> }> {
@@ -89,6 +98,7 @@ async function recognize(
       await chunks.return(undefined);
     }
   }
+
   const start = head.toString('latin1', 0, signatureBytesMax);
   const type = Object.keys(signatures).find((each) => signatures[each]?.test(start));
   return { type: type ?? 'application/octet-stream', source: source() };

@@ -10,9 +10,9 @@ import {
 import type { Api, Binding, Operation } from '../contract.ts';
 import { type AnyUser, type User, userHeader } from '../wire.ts';
 import type { OperationRequest } from './exchange.ts';
-import { failure } from './failures.ts';
+import { errorResponse } from './failures.ts';
 
-export interface Users {
+export interface UserIdentifier {
   /** Whether the service has its own `authenticate`. */
   readonly isOwn: boolean;
   /** Returns undefined for an anonymous request, and rejects with `unauthenticated` for a forged one. */
@@ -23,27 +23,30 @@ export interface Users {
 export type Authenticate = (request: OperationRequest, binding: Binding) => unknown;
 
 /**
- * Identifies a caller by the user that a service with the cluster key passes on; otherwise by `authenticate`,
- * or without that by a gateway's signature.
+ * Identifies the user of a request. A service with the cluster key may name the user in a header. Otherwise
+ * the service's `authenticate` decides or, if it has none, the identity that the gateway has signed.
  */
-export async function openUsers(
+export async function openUserIdentifier(
   service: string,
   context: ServiceContext,
   authenticate: Authenticate | undefined,
-): Promise<Users> {
+): Promise<UserIdentifier> {
   const { clusterKey } = context.env;
   const hasKey = keyCheck(clusterKey);
   const checkCaller = callerCheck(context.allowed?.users, 'allow.users, who may pass on a user');
   const users = authenticate ? ownUsers(authenticate) : await gatewayUsers(service, context);
+
   return {
     ...users,
     async identify(request, binding, raw) {
       const named = request.headers[userHeader];
       if (named === undefined) return users.identify(request, binding, raw);
+
       if (clusterKey !== undefined && hasKey(request.headers)) {
         checkCaller(raw);
         return decodeUser(String(named), users.isOwn);
       }
+
       const text = 'A call on behalf of a user needs the cluster key: set CLUSTER_KEY for both services.';
       throw new HoldfastError('unauthenticated', text);
     },
@@ -55,7 +58,7 @@ const isUser = (value: unknown): value is AnyUser => {
   return typeof id === 'string' || Number.isFinite(id);
 };
 
-function ownUsers(authenticate: Authenticate): Users {
+function ownUsers(authenticate: Authenticate): UserIdentifier {
   return {
     isOwn: true,
     async identify(request, binding) {
@@ -67,7 +70,7 @@ function ownUsers(authenticate: Authenticate): Users {
   };
 }
 
-async function gatewayUsers(service: string, context: ServiceContext): Promise<Users> {
+async function gatewayUsers(service: string, context: ServiceContext): Promise<UserIdentifier> {
   const { Credentials, Gateways } = await import('../../../network/identity/index.ts');
   const gateways = new Gateways(context);
   const credentials = new Credentials({ service, gateways, clock: context.host.clock });
@@ -97,39 +100,45 @@ const schemesOf = ({ credentials = [] }: Api): string[] =>
 const isBasic = (scheme: string | undefined): boolean => /^basic\b/i.test(scheme ?? '');
 
 /** The response to an anonymous request for an operation that needs a user. */
-export function challengeOf(api: Api, { isOwn }: Users): EndpointResponse {
+export function unauthenticatedResponse(api: Api, { isOwn }: UserIdentifier): EndpointResponse {
   const message = isOwn
     ? 'The credentials are missing or not valid: sign in.'
     : 'Sign in, and send the token through the gateway.';
+
   // RFC 7617 requires the realm.
   const schemes = schemesOf(api).map((each) => (isBasic(each) ? `${each} realm="${api.name}"` : each));
   const headers = schemes.length === 0 ? undefined : { 'www-authenticate': schemes.join(', ') };
-  return { ...failure(401, { code: 'unauthenticated', message }), headers };
+  return { ...errorResponse(401, { code: 'unauthenticated', message }), headers };
 }
 
 /**
- * Guards against cross-site request forgery: throws `permission_denied` if a page of another origin makes a
- * browser change state where cookies are credentials. If the contract has a session cookie, requests without
- * the cookie are refused too, because they could sign the user in. So is any form, which a browser sends
- * without a preflight.
+ * Guards against cross-site request forgery. Throws `permission_denied` for a write from a page of another
+ * origin if the browser has added credentials by itself. With a session cookie in the contract, a write
+ * without the cookie is refused too, because it could sign the user in. So is every form, because a browser
+ * sends forms without a preflight.
  */
 export function refuseForgery(
   api: Api,
   operation: Operation,
   { method, headers }: OperationRequest,
-  users: Users | undefined,
+  users: UserIdentifier | undefined,
 ): void {
-  if (headers.origin === undefined && headers['sec-fetch-site'] === undefined) return;
+  const isFromBrowser = headers.origin !== undefined || headers['sec-fetch-site'] !== undefined;
+  if (!isFromBrowser) return;
+
   const { credentials } = api;
   const hasSession = [credentials ?? []].flat().some((each) => 'cookie' in each);
-  // Where the contract names only headers as credentials, a cookie is no proof of anything.
-  const mayRead = hasSession || operation.cookies !== undefined || (users?.isOwn && !credentials);
+  // An `authenticate` function whose credentials are not declared may read any cookie.
+  const mayReadCookies = hasSession || operation.cookies !== undefined || (users?.isOwn && !credentials);
+  const hasCookieCredentials = headers.cookie !== undefined && mayReadCookies;
   // A browser also adds a cached Basic password to the requests of any page.
-  const isAmbient =
-    (headers.cookie !== undefined && mayRead) ||
-    (isBasic(headers.authorization) && schemesOf(api).some(isBasic));
-  if (!(hasSession || isAmbient || operation.form)) return;
+  const hasBasicCredentials = isBasic(headers.authorization) && schemesOf(api).some(isBasic);
+  const isAmbient = hasCookieCredentials || hasBasicCredentials;
+
+  const needsGuard = hasSession || isAmbient || operation.form;
+  if (!needsGuard) return;
   if (!isCrossSiteWrite({ method, headers }, isAmbient ? cookiesAllowedHeader : undefined)) return;
+
   const text =
     "Requests from a page of another origin are refused: list it in the route's cors, with credentials.";
   throw new HoldfastError('permission_denied', text);

@@ -1,20 +1,26 @@
 import type { FieldProblem } from '../../../foundation/schema/index.ts';
 import type { EndpointRequest } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
-import { choicesOf, type Field, fieldsOf, type JsonSchema, jsonSchemaOf } from '../openapi/json-schema.ts';
+import {
+  choicesOf,
+  fieldsOf,
+  type JsonSchema,
+  jsonSchemaOf,
+  type SchemaField,
+} from '../openapi/json-schema.ts';
 import { urlValueConverter } from '../url.ts';
 
 type Query = EndpointRequest['query'];
 
-const nestedSpelling = 'cannot be read: repeat the parameter for a list, and write an object as JSON';
+const unsupportedNotation = 'cannot be read: repeat the parameter for a list, and write an object as JSON';
 
 /**
- * Handles the other ways in which clients send the fields of a query. A schema would ignore them as unknown
- * fields, and a request for some rows would become one for all.
+ * Handles other notations for the fields of a query, such as `ids[]=1`. A schema would ignore them as unknown
+ * fields, so a filter would silently be dropped and the request would apply to all rows.
  */
-export class QuerySpellings {
+export class QueryNotations {
   /** Undefined if the schema cannot list its fields. */
-  readonly #declared: ReadonlyMap<string, Field> | undefined;
+  readonly #declared: ReadonlyMap<string, SchemaField> | undefined;
   readonly #root: JsonSchema;
   readonly #mayHaveUnusedBody: boolean;
 
@@ -39,18 +45,19 @@ export class QuerySpellings {
     for (const name of bracketed) {
       const [, field = '', key = ''] = /^([^[]+)\[([^[\]]*)\]$/.exec(name) ?? [];
       const texts = query[name] ?? [];
-      const member =
-        Object.hasOwn(query, field) || this.#declared?.has(name) ? undefined : this.#memberOf(field, key);
+      const isAmbiguous = Object.hasOwn(query, field) || this.#declared?.has(name);
+      const member = isAmbiguous ? undefined : this.#memberOf(field, key);
 
       if (this.#isBracketedList(name)) {
         const list = name.slice(0, -2);
         normalized.set(list, [normalized.get(list) ?? [], texts].flat());
       } else if (member !== undefined) {
-        objects.set(field, [
-          ...(objects.get(field) ?? []),
-          [key, urlValueConverter(member, this.#root)(texts)],
-        ]);
-      } else continue;
+        const value = urlValueConverter(member, this.#root)(texts);
+        const earlier = objects.get(field) ?? [];
+        objects.set(field, [...earlier, [key, value]]);
+      } else {
+        continue;
+      }
       normalized.delete(name);
     }
 
@@ -59,7 +66,7 @@ export class QuerySpellings {
     return Object.fromEntries(normalized);
   }
 
-  /** Names a parameter or body field that stands for a declared field, and is missing from `input`. */
+  /** Reports a declared field that was sent in an unsupported notation or place, and so was not read. */
   dropped(
     { query, params, body }: Pick<EndpointRequest, 'query' | 'params' | 'body'>,
     input: unknown,
@@ -67,9 +74,10 @@ export class QuerySpellings {
     const parameter = Object.keys(query).find(
       (name) => this.#isNested(name) && !Object.hasOwn(Object(input), name),
     );
-    if (parameter !== undefined) return [{ field: parameter, message: nestedSpelling }];
+    if (parameter !== undefined) return [{ field: parameter, message: unsupportedNotation }];
 
     if (this.#mayHaveUnusedBody || typeof body !== 'object' || body === null) return [];
+
     const isInUrl = (name: string): boolean => Object.hasOwn(query, name) || Object.hasOwn(params, name);
     const field = Object.keys(body).find((name) => this.#declared?.has(name) && !isInUrl(name));
     return field === undefined ? [] : [{ field, message: 'must be sent in the query, not in the body' }];
@@ -83,10 +91,8 @@ export class QuerySpellings {
     const ofRecord = choicesOf(schema, this.#root).find(
       (each) => typeof each.additionalProperties === 'object',
     );
-    return (
-      fieldsOf(schema, this.#root).get(key)?.schema ??
-      (ofRecord?.additionalProperties as JsonSchema | undefined)
-    );
+    const declared = fieldsOf(schema, this.#root).get(key)?.schema;
+    return declared ?? (ofRecord?.additionalProperties as JsonSchema | undefined);
   }
 
   #isBracketedList(name: string): boolean {

@@ -1,12 +1,13 @@
 import type { Schema } from '../../../foundation/schema/index.ts';
 import type { EndpointRequest } from '../../service/index.ts';
 import {
+  arraySchemaOf,
   choicesOf,
   fieldsOf,
   type JsonSchema,
   jsonSchemaOf,
-  listOf,
-  typesOf,
+  jsonTypesOf,
+  type SchemaField,
 } from '../openapi/json-schema.ts';
 
 type Texts = EndpointRequest['query'];
@@ -15,7 +16,7 @@ type Texts = EndpointRequest['query'];
  * Reads the fields of an HTML form as its user meant them. A browser sends an empty text for a control that
  * was left blank, `on` for a ticked checkbox, and nothing for one that is not ticked.
  */
-export class BrowserFields {
+export class HtmlFormFields {
   readonly #root: JsonSchema;
   readonly #fields: ReturnType<typeof fieldsOf>;
 
@@ -35,23 +36,27 @@ export class BrowserFields {
 
   /** Adds `false` for each required boolean that is absent. */
   withUnticked(texts: Texts): Texts {
-    const unticked = [...this.#fields]
-      .filter(
-        ([, { schema, isRequired }]) => isRequired && typesOf(schema, this.#root).join() === 'boolean',
-      )
-      .map(([name]) => [name, 'false']);
+    const isRequiredBoolean = ({ schema, isRequired }: SchemaField): boolean =>
+      isRequired && jsonTypesOf(schema, this.#root).join() === 'boolean';
+
+    const booleans = [...this.#fields].filter(([, field]) => isRequiredBoolean(field));
+    const unticked = booleans.map(([name]) => [name, 'false']);
     return { ...Object.fromEntries(unticked), ...texts };
   }
 
   #meaning(text: Texts[string], schema: JsonSchema, isRequired: boolean): Texts[string] | undefined {
-    const types = typesOf(schema, this.#root);
+    const types = jsonTypesOf(schema, this.#root);
     const isCheckbox = types.includes('boolean') && !types.includes('string') && !types.includes('array');
-    // A hidden field before a checkbox gives the value for when that is not ticked.
-    const last = isCheckbox && typeof text !== 'string' && text.length === 2 ? text[1] : undefined;
-    const single = last !== undefined && /^(false|off|)$/.test(text[0] ?? '') ? last : text;
+
+    // Forms often put a hidden field of the same name before a checkbox, with the value for "not ticked". A
+    // ticked checkbox then sends two values, of which the second counts.
+    const isPair = isCheckbox && typeof text !== 'string' && text.length === 2;
+    const second = isPair ? text[1] : undefined;
+    const overridesHiddenField = second !== undefined && /^(false|off|)$/.test(text[0] ?? '');
+    const single = overridesHiddenField ? second : text;
     if (isCheckbox && (single === 'on' || single === 'off')) return String(single === 'on');
 
-    const list = listOf(schema, this.#root);
+    const list = arraySchemaOf(schema, this.#root);
     if (list !== undefined) {
       const keepsBlanks =
         typeof text === 'string' || list.prefixItems || this.#takesBlank(list.items || {});
@@ -59,7 +64,8 @@ export class BrowserFields {
     }
 
     const mayBeAbsent = !isRequired || types.includes('null');
-    return single === '' && mayBeAbsent && !this.#takesBlank(schema) ? undefined : single;
+    const meansAbsent = single === '' && mayBeAbsent && !this.#takesBlank(schema);
+    return meansAbsent ? undefined : single;
   }
 
   #takesBlank(schema: JsonSchema): boolean {
