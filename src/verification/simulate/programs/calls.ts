@@ -15,10 +15,12 @@ export async function readCalls(files: readonly CallFile[]): Promise<Plan['calls
   if (files.every(({ kind }) => kind === 'openapi')) {
     const { readOpenApi } = await import('./openapi/operations.ts');
     const operations = files.flatMap(({ file, service }) => readOpenApi(file, service));
-    return files.length === 1
-      ? operations
-      : operations.map((each) => ({ ...each, name: `${each.service} ${each.name}` }));
+    if (files.length === 1) return operations;
+
+    // Operations of different services may have the same name.
+    return operations.map((each) => ({ ...each, name: `${each.service} ${each.name}` }));
   }
+
   if (files.length > 1)
     throw new HoldfastError('invalid_argument', 'Give either OpenAPI documents or one recording.');
 

@@ -18,6 +18,7 @@ export function firstDifference(
   redact = (text: string): string => text,
 ): string | undefined {
   if (one.traceHash === other.traceHash) return undefined;
+
   const first = eventsOf(one);
   const second = eventsOf(other);
 
@@ -30,6 +31,7 @@ export function firstDifference(
     while (before[offset] === after[offset]) offset += 1;
     const excerpt = (text: string): string =>
       text.slice(Math.max(0, offset - contextLength), offset + contextLength);
+
     const { from, type } = (first[index] ?? second[index]) as StoryEvent;
     return `The first difference is in a ${type} of ${from}:\n  ${excerpt(before)}\n  ${excerpt(after)}`;
   }

@@ -15,6 +15,7 @@ export function readInputFile(file: string): string {
   }
 
   const bytes = readFileSync(file);
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
+  const byteOrderMark = bytes.toString('hex', 0, 2);
+  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[byteOrderMark] ?? 'utf-8';
   return new TextDecoder(encoding).decode(bytes);
 }

@@ -1,11 +1,11 @@
 /** Bounds of simulated programs. Times are virtual unless they say otherwise. */
 export const limits = {
-  /** How long a client may take to send the bytes that tell its protocol. */
+  /** How long to wait for a client's first bytes, from which its protocol is detected. */
   firstBytesMs: 10,
   /** A program that listens is ready when it has sent nothing for this long, or after `startMsMax`. */
   startQuietMs: 50,
   startMsMax: 30_000,
-  /** A program that has not listened after this long is taken for a worker. */
+  /** A program that has opened no port after this long is assumed to be a background worker. */
   listenMsMax: 10_000,
   /** Lines of a program's output that are shown when it fails. */
   outputLines: 12,
@@ -14,11 +14,11 @@ export const limits = {
   migrationOutputLength: 3_000,
   /** How deeply the scripts of a package.json may call each other. */
   scriptDepthMax: 8,
-  /** The size of an SQL file, an OpenAPI document or a recording. */
+  /** The largest SQL file, OpenAPI document or recording that is read. */
   fileBytesMax: 64 * 1024 * 1024,
   /** The depth of a recorded body or an OpenAPI document, and the length of a chain of references. */
   nestingMax: 200,
   recordedRequestsMax: 500,
-  /** How many earlier and later writes of a recording run at the same time as each request. */
+  /** Each recorded request is raced against up to this many earlier writes, and as many later ones. */
   rivalWrites: 3,
 } as const;

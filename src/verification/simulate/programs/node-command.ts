@@ -2,7 +2,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { limits } from './limits.ts';
 
-/** One start of Node within a shell command. */
+/** One invocation of Node within a shell command. */
 export interface NodeCommand {
   readonly env: Readonly<Record<string, string>>;
   /** Node's options, the script, and the script's arguments. */
@@ -10,15 +10,16 @@ export interface NodeCommand {
 }
 
 const word = /&&|(?:"[^"]*"|'[^']*'|[^\s"'&])+/g;
-/** Only a shell can tell what a command with one of these runs. */
+/** Characters that make it impossible to tell what a command runs without executing a shell. */
 const shellSyntax = /[$`|;<>()\\\n]|(?<!&)&(?!&)/;
 const assignment = /^(\w+)=(.*)$/;
-const transparent = ['cross-env', 'env', 'exec', 'npx'];
+/** Programs that only run the rest of their command line. */
+const wrappers = ['cross-env', 'env', 'exec', 'npx'];
 const packageManagers = ['npm', 'pnpm', 'yarn'];
 
 /**
- * Reads a shell command as starts of Node, through `&&`, package scripts and installed programs. Returns
- * undefined if it may run anything else.
+ * Resolves a shell command to the invocations of Node that it makes, following `&&`, package scripts and
+ * installed programs. Returns undefined if it may run anything other than Node.
  */
 export function nodeCommandsOf(command: string, folder: string, depth = 0): NodeCommand[] | undefined {
   if (shellSyntax.test(command) || depth > limits.scriptDepthMax) return undefined;
@@ -28,6 +29,7 @@ export function nodeCommandsOf(command: string, folder: string, depth = 0): Node
     if (each === '&&') parts.push([]);
     else parts.at(-1)?.push(each);
   }
+
   const commands = parts.map((words) => expand(words, folder, depth));
   return commands.every((each) => each !== undefined) ? commands.flat() : undefined;
 }
@@ -42,9 +44,11 @@ function expand(
   const program = unquote(first);
   const [, name, value = ''] = assignment.exec(program) ?? [];
   if (name !== undefined) {
-    return expand(rest, folder, depth)?.map(({ env, args }) => ({ env: { [name]: value, ...env }, args }));
+    const commands = expand(rest, folder, depth);
+    return commands?.map(({ env, args }) => ({ env: { [name]: value, ...env }, args }));
   }
-  if (transparent.includes(program)) return expand(rest, folder, depth);
+
+  if (wrappers.includes(program)) return expand(rest, folder, depth);
   if (/^node(\.exe)?$/.test(basename(program))) return [{ env: {}, args: rest.map(unquote) }];
   if (packageManagers.includes(program)) return expandScript(rest, folder, depth);
 
@@ -53,9 +57,9 @@ function expand(
 }
 
 function expandScript(words: readonly string[], folder: string, depth: number): NodeCommand[] | undefined {
-  const [name = '', ...args] = (words[0] === 'run' ? words.slice(1) : words).filter(
-    (each) => each !== '--',
-  );
+  const afterRun = words[0] === 'run' ? words.slice(1) : words;
+  const [name = '', ...args] = afterRun.filter((each) => each !== '--');
+
   const manifest = join(folder, 'package.json');
   const { scripts = {} } = existsSync(manifest) ? JSON.parse(readFileSync(manifest, 'utf8')) : {};
   if (scripts[name] === undefined) return expand([name, ...args], folder, depth);
@@ -66,7 +70,11 @@ function expandScript(words: readonly string[], folder: string, depth: number): 
 
 function installedScript(name: string, folder: string): string | undefined {
   const file = join(folder, 'node_modules', '.bin', name);
-  if (name === '' || !existsSync(file))
-    return dirname(folder) === folder ? undefined : installedScript(name, dirname(folder));
-  return /^#!.*\bnode\b/.test(readFileSync(file, 'latin1')) ? realpathSync(file) : undefined;
+  if (name === '' || !existsSync(file)) {
+    const parent = dirname(folder);
+    return parent === folder ? undefined : installedScript(name, parent);
+  }
+
+  const isNodeScript = /^#!.*\bnode\b/.test(readFileSync(file, 'latin1'));
+  return isNodeScript ? realpathSync(file) : undefined;
 }

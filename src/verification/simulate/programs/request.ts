@@ -8,23 +8,23 @@ export interface RequestParts {
   readonly method: string;
   readonly path: string;
   readonly query: Readonly<Record<string, unknown>>;
-  /** In lower case. `content-type` says how a body that is not text is encoded. */
+  /** The names are in lower case. `content-type` determines how a body that is not a string is encoded. */
   readonly headers: Readonly<Record<string, string>>;
   readonly cookies: Readonly<Record<string, string>>;
   readonly body: unknown;
 }
 
 /** In a multipart body, this value stands for a small image. */
-export const sampleFile = '<a file>';
+export const sampleFilePlaceholder = '<a file>';
 
 const onePixel =
   'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAAAAAA6fptVAAAACklEQVR4nGNgAAAAAgABSK+kcQAAAABJRU5ErkJggg==';
-/** `FormData` would draw a boundary that is not the seed's. */
+/** A fixed multipart boundary, because `FormData` would choose a random one and make runs differ. */
 const boundary = 'holdfast-simulation-boundary';
 const carriedHeader = /^(location|etag|authorization)$|token|[cx]srf|session/;
 
 /** The response headers whose values a client may send back. */
-export const carriedHeaders = (headers: Iterable<[string, string]>): Record<string, string> =>
+export const reusableHeadersOf = (headers: Iterable<[string, string]>): Record<string, string> =>
   Object.fromEntries([...headers].filter(([name]) => carriedHeader.test(name)));
 
 /** Sends the request to `origin` and nowhere else, so a redirect is not followed. */
@@ -41,25 +41,26 @@ export async function sendRequest(origin: string, parts: RequestParts): Promise<
   const body = hasBody ? encodeBody(parts.body, headers) : null;
   const dispatcher = dispatcherFor(url, parts.headers.host);
   const init = { method: parts.method, headers, body, redirect: 'manual', dispatcher };
+
   const response = await fetch(url, init as RequestInit);
-  return { ...(await replyOf(response)), headers: carriedHeaders(response.headers) };
+  return { ...(await replyOf(response)), headers: reusableHeadersOf(response.headers) };
 }
 
 /** Returns a dispatcher that sets the `Host` header, which `fetch` would drop. */
 function dispatcherFor(url: URL, host = url.host): Pick<Dispatcher, 'dispatch'> {
   return {
     dispatch(options, handler) {
-      // Without `servername`, undici would name that host when it connects.
+      // Without `servername`, undici would use the `Host` header as the TLS server name.
       const changed = { ...options, headers: { ...options.headers, host }, servername: url.hostname };
       return getGlobalDispatcher().dispatch(changed, handler);
     },
   };
 }
 
-/** Not every server decodes a cookie, so only what it cannot hold is encoded. */
+/** Percent-encodes only the characters that a cookie cannot hold, because not every server decodes them. */
 const cookieText = (value: string): string => value.replaceAll(/[^!-~]+|[",;\\%]/g, encodeURIComponent);
 
-/** A list repeats its name, and an object's fields go in brackets. */
+/** Flattens a value into form fields: a list repeats its name, and an object's fields become `name[key]`. */
 function pairsOf(value: unknown, name = ''): [string, string][] {
   if (Array.isArray(value)) return value.flatMap((item) => pairsOf(item, name));
   if (isRecord(value))
@@ -76,7 +77,8 @@ function encodeBody(body: unknown, headers: Headers): string | Buffer {
   headers.set('content-type', `multipart/form-data; boundary=${boundary}`);
   const parts = pairsOf(body).flatMap(([name, value]) => {
     const head = `--${boundary}\r\ncontent-disposition: form-data; name="${name}"`;
-    if (value !== sampleFile) return [`${head}\r\n\r\n${value}\r\n`];
+    if (value !== sampleFilePlaceholder) return [`${head}\r\n\r\n${value}\r\n`];
+
     return [
       `${head}; filename="a.png"\r\ncontent-type: image/png\r\n\r\n`,
       Buffer.from(onePixel, 'base64'),

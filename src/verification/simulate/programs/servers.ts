@@ -50,6 +50,7 @@ export class Servers {
 
     const { LockstepPostgres } = await import('../postgres/lockstep.ts');
     const { createSchema } = await import('./migration/schema.ts');
+
     this.#postgres = await LockstepPostgres.open(url, needsPrivate);
     for (const schema of schemas) await createSchema(this.#postgres, schema);
   }
@@ -63,15 +64,18 @@ export class Servers {
     this.#redis = redis;
     await postgres?.restore();
 
-    // Calls from OpenAPI reach every operation, and one that needs an outside API must not stop the others.
+    // With OpenAPI every operation is called. One that needs an unreachable outside API only causes a
+    // warning, so that the others still run.
     if (Array.isArray(this.#plan.calls)) {
       world.universe.network.onRefusal = (host, text) =>
         this.refusals.set(host, this.refusals.get(host) ?? text);
     }
+
     interceptConnections(world, {
       postgres(endpoint, refuse) {
-        const { standalone } =
-          programs.find(({ instance }) => instance === endpoint.peer.process.name) ?? {};
+        const program = programs.find(({ instance }) => instance === endpoint.peer.process.name);
+        const standalone = program?.standalone;
+
         if (postgres !== undefined) postgres.accept(world, endpoint, standalone?.database);
         else refuse(standalone ? getPostgres : 'name a server with --postgres');
       },
@@ -86,13 +90,13 @@ export class Servers {
     return { mails, redis: new RedisStore(redis), databases };
   }
 
-  /** Takes the connections back at the end of a run. */
+  /** Closes the connections of a run that has ended. */
   async release(): Promise<void> {
     await Promise.all([this.#postgres?.release(), this.#redis?.close()]);
     this.#redis = undefined;
   }
 
-  /** Every later run begins with the tables as they are now. */
+  /** Saves the tables as they are now. Every later run begins with them. */
   async snapshot(): Promise<void> {
     await this.#postgres?.snapshot();
   }

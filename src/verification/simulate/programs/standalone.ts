@@ -12,7 +12,7 @@ import type { Program } from '../programs.ts';
 import type { World } from '../world.ts';
 import { limits } from './limits.ts';
 
-/** Describes a program that knows nothing of Holdfast. */
+/** Describes an ordinary Node program, which is simulated without using Holdfast itself. */
 export interface Standalone {
   readonly mainFile: string;
   readonly workingFolder: string;
@@ -36,7 +36,9 @@ export async function startStandalone(
   let turn = 0;
   universe.network.alias({ host: 'localhost', port: programs[0]?.standalone?.servicePort ?? 0 }, () => {
     const ready = instances.flatMap((instance) => instance.route() ?? []);
-    return ready[turn++ % ready.length];
+    const address = ready[turn % ready.length];
+    turn += 1;
+    return address;
   });
 
   // One at a time, as in a rolling start, because each may create its tables.
@@ -61,7 +63,7 @@ class StandaloneInstance {
     world.universe.network.alias({ host: 'localhost', port: program.port }, () => this.route());
   }
 
-  /** Returns where a new connection goes. Many programs ignore `PORT`. */
+  /** The address for a new connection: `PORT` if the program listens there, or else its first port. */
   route(): Address | undefined {
     if (this.#isReady && !this.#hasListened) {
       const what = `was called, but ${this.#program.instance} listens on no port`;
@@ -78,7 +80,7 @@ class StandaloneInstance {
     return this.#isReady && port !== undefined ? { host: this.#program.instance, port } : undefined;
   }
 
-  /** Resolves when it is ready. */
+  /** Resolves when the instance is ready and can be discovered. */
   async start(): Promise<void> {
     const world = this.#world;
     const { instance: name, service, env, args, main } = this.#program;
@@ -103,6 +105,7 @@ class StandaloneInstance {
         this.#ended(process, 'died of an uncaught error', error);
       },
     });
+
     world.fallible.add(process);
     process.onCrash.add(() => this.#restartLater());
     process.after(0, () => void main(this.#directory).catch((error) => process.uncaught(error, process)));
@@ -111,14 +114,16 @@ class StandaloneInstance {
     this.#isReady = true;
     this.#hasBeenReady = true;
     world.restarting.delete(name);
+
     await new Promise<void>((listed) => process.run(() => this.#announce(process, listed)));
   }
 
-  /** A program may listen before its database is ready. */
+  /** Waits until the program listens and has gone quiet, since it may listen before its database is ready. */
   async #untilReady(process: VirtualProcess): Promise<void> {
     const startMs = this.#world.nowMs;
     for (let elapsedMs = 0; elapsedMs < limits.startMsMax; elapsedMs = this.#world.nowMs - startMs) {
       await new Promise((resolve) => process.after(limits.startQuietMs, () => resolve(undefined)));
+
       const isQuiet = this.#world.nowMs - process.lastSentMs >= limits.startQuietMs;
       const isWorker = elapsedMs >= limits.listenMsMax;
       if (isQuiet && (this.#ports.length > 0 || isWorker)) return;
@@ -131,7 +136,8 @@ class StandaloneInstance {
     const host = nodeHost({ faultsAllowed: false });
     const identity = { id, incarnation: newIncarnation(host), metadata: { external: 'true' } };
 
-    if (!env.HOLDFAST_REGISTRY?.startsWith('http')) {
+    const usesRegistry = env.HOLDFAST_REGISTRY?.startsWith('http');
+    if (env.HOLDFAST_REGISTRY === undefined || !usesRegistry) {
       this.#directory.list(process, service, {
         ...instanceAt(service, `http://127.0.0.1:${port}`),
         ...identity,
@@ -139,6 +145,7 @@ class StandaloneInstance {
       onListed();
       return;
     }
+
     const registry = createRegistryClient({
       host,
       registries: env.HOLDFAST_REGISTRY.split(','),
@@ -155,10 +162,10 @@ class StandaloneInstance {
   #log(output: string): void {
     const detail = stripVTControlCharacters(output).trim();
     if (detail === '') return;
+
     const lines = detail.split('\n');
-    this.#lastLines = [...this.#lastLines, ...lines.slice(0, limits.outputLines / 2)].slice(
-      -limits.outputLines,
-    );
+    const firstLines = lines.slice(0, limits.outputLines / 2);
+    this.#lastLines = [...this.#lastLines, ...firstLines].slice(-limits.outputLines);
 
     // Only lines that look like problems are kept, because most programs log each route and statement.
     if (/error|exception|fail|fatal|warn|"level":[456]0/i.test(detail)) {
@@ -173,6 +180,7 @@ class StandaloneInstance {
   #ended(process: VirtualProcess, how: string, cause?: unknown): void {
     const { name } = process;
     this.#world.tell({ type: 'note', from: name, text: how });
+
     const wasDisturbed = this.#world.faults.length > 0 || process.hasLostConnection;
     if (this.#hasBeenReady && wasDisturbed) return;
 

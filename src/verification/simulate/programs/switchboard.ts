@@ -6,15 +6,15 @@ import {
   type VirtualProcess,
 } from '../../virtual-node/index.ts';
 import { readStartupPacket } from '../postgres/startup.ts';
-import { startsRedis } from '../redis/wire.ts';
+import { looksLikeRedis } from '../redis/wire.ts';
 import { infrastructure } from '../traffic.ts';
 import type { World } from '../world.ts';
 import { limits } from './limits.ts';
 
 type Protocol = 'postgres' | 'redis' | 'smtp';
 
-/** Serves a connection. `refuse` ends the run with the line that opened it, and says what to do instead. */
-export type Accept = (endpoint: Endpoint, refuse: (instead: string) => void) => void;
+/** Serves a connection. `refuse` fails the run, naming the line that connected and what to do instead. */
+export type ConnectionHandler = (endpoint: Endpoint, refuse: (instead: string) => void) => void;
 
 const usualPorts: Readonly<Record<number, Protocol>> = {
   25: 'smtp',
@@ -30,19 +30,24 @@ const usualPorts: Readonly<Record<number, Protocol>> = {
  * Redirects connections to the simulation's own servers, whichever host they name. On an unusual port, the
  * client's first bytes identify the protocol.
  */
-export function interceptConnections(world: World, servers: Readonly<Record<Protocol, Accept>>): void {
+export function interceptConnections(
+  world: World,
+  servers: Readonly<Record<Protocol, ConnectionHandler>>,
+): void {
   const process = world.universe.spawn({ name: infrastructure['data servers'], env: {} });
 
   world.universe.network.intercept = (
     client: VirtualProcess,
     { host, port }: Address,
   ): Listener | undefined => {
-    if (port === 80 || port === 443) return undefined;
+    const isHttp = port === 80 || port === 443;
+    if (isHttp) return undefined;
 
     const place = LeftSimulation.callerPlace();
     const what = port === 0 ? `connected to the Unix socket ${host}` : `connected to ${host}:${port}`;
     const refuse = (instead: string): void =>
       world.scheduler.fail(new LeftSimulation(what, instead, place));
+
     const serve = (endpoint: Endpoint, protocol: Protocol | undefined): void => {
       if (protocol !== undefined) servers[protocol](endpoint, refuse);
       else if (client.isAlive) refuse(unknownAdvice);
@@ -58,11 +63,17 @@ const unknownAdvice =
   'give that origin a stand-in in `externals`, or turn that feature off: ' +
   'only HTTP, PostgreSQL, Redis and SMTP are simulated';
 
+function protocolOf(firstBytes: Buffer): Protocol | undefined {
+  if (readStartupPacket(firstBytes)) return 'postgres';
+  if (looksLikeRedis(firstBytes)) return 'redis';
+  return undefined;
+}
+
 function detect(endpoint: Endpoint, done: (protocol: Protocol | undefined) => void): void {
   let hasSpoken = false;
   const data = (bytes: Buffer): boolean => {
     hasSpoken = true;
-    const protocol = readStartupPacket(bytes) ? 'postgres' : startsRedis(bytes) ? 'redis' : undefined;
+    const protocol = protocolOf(bytes);
     if (protocol !== undefined) endpoint.unshift(bytes);
     done(protocol);
     return true;
@@ -70,8 +81,8 @@ function detect(endpoint: Endpoint, done: (protocol: Protocol | undefined) => vo
   endpoint.attach({ data, end() {}, reset() {} });
   endpoint.resume();
 
-  // A silent client is not assumed to speak SMTP: the server also speaks first in MySQL's protocol and
-  // others.
+  // In SMTP the server speaks first, but so it does in MySQL's protocol and others. So a silent client counts
+  // as SMTP only if a mail setting in its environment names this port.
   const client = endpoint.peer.process;
   const isMailPort = (): boolean =>
     Object.entries(client.env).some(
@@ -80,6 +91,7 @@ function detect(endpoint: Endpoint, done: (protocol: Protocol | undefined) => vo
   const onSilence = (): void => {
     if (!hasSpoken) done(isMailPort() ? 'smtp' : undefined);
   };
-  // The second wait lets the bytes of a client that was stalled arrive.
+
+  // If a fault has paused the client during the first wait, the second gives its bytes time to arrive.
   client.after(limits.firstBytesMs, () => client.after(limits.firstBytesMs, onSilence));
 }

@@ -1,18 +1,25 @@
 import { connect, type Socket } from 'node:net';
 import { LeftSimulation } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
-import { type Command, encode, type Frame, FrameReader, isError, type Value } from './wire.ts';
+import {
+  encodeCommand,
+  isErrorFrame,
+  type RedisCommand,
+  type RedisFrame,
+  RedisFrameReader,
+  type RedisValue,
+} from './wire.ts';
 
 const marker = 'holdfast-barrier';
 
-/** A real connection to the private server. One exchange runs at a time. */
+/** A real connection to the Redis that the simulation has started. One exchange runs at a time. */
 export class RedisConnection {
   readonly #socket: Socket;
-  readonly #frames: Frame[] = [];
+  readonly #frames: RedisFrame[] = [];
   #onChange: (() => void) | undefined;
 
   constructor(socketPath: string) {
-    const reader = new FrameReader();
+    const reader = new RedisFrameReader();
     this.#socket = connect(socketPath)
       .on('data', (bytes: Buffer) => {
         this.#frames.push(...reader.read(bytes));
@@ -20,26 +27,30 @@ export class RedisConnection {
       })
       .on('error', () => {})
       .on('close', () => this.#onChange?.());
+
     this.#socket.setTimeout(limits.statementRealMsMax).on('timeout', () => {
       if (this.#onChange !== undefined) this.#socket.destroy();
     });
   }
 
   /** Resolves to the reply to the last command. */
-  async send(...commands: Command[]): Promise<Frame> {
+  async send(...commands: RedisCommand[]): Promise<RedisFrame> {
     const frames = await this.#exchange(commands, (_, index) => index === commands.length - 1);
-    return frames.at(-1) as Frame;
+    return frames.at(-1) as RedisFrame;
   }
 
   /** Runs a command of the simulation itself, which must succeed. */
-  async ask(...command: string[]): Promise<Value> {
+  async ask(...command: string[]): Promise<RedisValue> {
     const reply = await this.send(command);
-    if (!isError(reply)) return reply.value;
+    if (!isErrorFrame(reply)) return reply.value;
     throw new LeftSimulation(`made Redis refuse ${command[0]} (${reply.value})`, 'use Redis 7 or newer');
   }
 
-  /** Resolves to all that the server has to say, since a subscriber gets any number of frames. */
-  async drain(...commands: Command[]): Promise<string> {
+  /**
+   * Sends the commands and resolves to all pending frames. A subscriber gets any number of frames, so a PING
+   * marks their end.
+   */
+  async drain(...commands: RedisCommand[]): Promise<string> {
     const frames = await this.#exchange([...commands, ['PING', marker]], ({ text }) =>
       text.includes(marker),
     );
@@ -54,12 +65,17 @@ export class RedisConnection {
     if (!this.#socket.destroyed) await new Promise((resolve) => this.#socket.end().on('close', resolve));
   }
 
-  async #exchange(commands: Command[], isLast: (frame: Frame, index: number) => boolean): Promise<Frame[]> {
-    this.#socket.write(commands.map(encode).join(''), 'latin1');
+  async #exchange(
+    commands: RedisCommand[],
+    isLast: (frame: RedisFrame, index: number) => boolean,
+  ): Promise<RedisFrame[]> {
+    this.#socket.write(commands.map(encodeCommand).join(''), 'latin1');
+
     while (!this.#frames.some(isLast)) {
       if (this.#socket.destroyed) {
         throw new LeftSimulation(`got no reply to ${commands[0]?.[0]} from Redis`, 'avoid that command');
       }
+
       await new Promise<void>((resolve) => {
         this.#onChange = resolve;
       });

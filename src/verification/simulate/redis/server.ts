@@ -1,15 +1,15 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { Endpoint } from '../../virtual-node/index.ts';
 import type { World } from '../world.ts';
-import type { Scripts } from './commands.ts';
+import type { LoadedScripts } from './commands.ts';
 import { RedisConnection } from './connection.ts';
 import { RedisSession } from './session.ts';
-import { sweepScript } from './virtual-time.ts';
+import { expireKeysScript } from './virtual-time.ts';
 
 /** A real Redis inside one run. One command runs at a time, while virtual time stands still. */
 export class SimulatedRedis {
   readonly sessions = new Set<RedisSession>();
-  readonly scripts: Scripts = new Map();
+  readonly scripts: LoadedScripts = new Map();
   readonly #world: World;
   readonly #socketPath: () => Promise<string>;
   /** The simulation's own connection, once a client has connected. */
@@ -56,14 +56,11 @@ export class SimulatedRedis {
     if (this.wallMs >= this.#nextDeadlineMs) await this.propagate();
   }
 
-  /** Expires keys, delivers messages and wakes parked commands. Resolves to whether any data has changed. */
+  /** Expires keys, delivers messages and retries blocked commands. Resolves to whether any data changed. */
   async propagate(): Promise<boolean> {
-    const swept = await must(this.#admin, 'a connection').ask(
-      'EVAL',
-      sweepScript,
-      '0',
-      String(this.wallMs),
-    );
+    const admin = must(this.#admin, 'a connection');
+    const swept = await admin.ask('EVAL', expireKeysScript, '0', String(this.wallMs));
+
     const [changeCount = '', deadline] = swept as string[];
     const hasChanged = changeCount !== this.#changeCount;
     this.#changeCount = changeCount;

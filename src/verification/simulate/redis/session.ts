@@ -1,24 +1,27 @@
 import type { Endpoint } from '../../virtual-node/index.ts';
 import type { World } from '../world.ts';
-import { blockingMs, describeCommand, firstKeyOf, interpret, keyGroupOf } from './commands.ts';
+import { blockingMs, describeCommand, firstKeyOf, interpretCommand, keyGroupOf } from './commands.ts';
 import type { RedisConnection } from './connection.ts';
 import type { SimulatedRedis } from './server.ts';
 import { atVirtualTime } from './virtual-time.ts';
-import { type Command, FrameReader } from './wire.ts';
+import { type RedisCommand, RedisFrameReader } from './wire.ts';
 
 const listOfOne = '*1\r\n';
-const nothing = /^([*$]-1|_)\r\n$/;
+const nullReply = /^([*$]-1|_)\r\n$/;
 
-/** One simulated connection. A blocking command is tried inside MULTI, where it cannot block, and parked. */
+/**
+ * One simulated connection. A blocking command is run inside MULTI, where it cannot block. If it finds
+ * nothing, it is parked: tried again whenever data changes, until its timeout.
+ */
 export class RedisSession {
   readonly #redis: SimulatedRedis;
   readonly #world: World;
   readonly #endpoint: Endpoint;
-  /** The first one is running. */
+  /** The client's unanswered commands. The first is running or parked. */
   readonly #commands: string[][] = [];
   #connection: RedisConnection | undefined;
   /** The commands since MULTI. */
-  #queued: Command[] | undefined;
+  #queued: RedisCommand[] | undefined;
   #parkedUntilMs: number | undefined;
   #hasSubscribed = false;
   #isClosed = false;
@@ -28,7 +31,7 @@ export class RedisSession {
     this.#world = world;
     this.#endpoint = endpoint;
 
-    const reader = new FrameReader();
+    const reader = new RedisFrameReader();
     const data = (bytes: Buffer): boolean => {
       for (const { value } of reader.read(bytes)) {
         const words = [value].flat().map(String);
@@ -38,6 +41,7 @@ export class RedisSession {
       }
       return true;
     };
+
     const close = (): void => world.scheduler.after(0, () => this.close());
     endpoint.attach({ data, end: close, reset: close });
     endpoint.resume();
@@ -50,9 +54,10 @@ export class RedisSession {
     await this.#connection?.close();
   }
 
-  /** Tries the parked command again, if it is still parked then. */
+  /** Schedules another try of the parked command, which is skipped if the command has ended by then. */
   retry(atMs = this.#world.nowMs): void {
     if (this.#parkedUntilMs === undefined) return;
+
     const [command] = this.#commands;
     this.#world.scheduler.at(atMs, () => {
       const isParked = this.#commands[0] === command && this.#parkedUntilMs !== undefined;
@@ -100,9 +105,10 @@ export class RedisSession {
 
   /** Resolves to undefined if the command is parked. */
   async #run(connection: RedisConnection, given: string[]): Promise<string | undefined> {
-    const interpreted = interpret(given, this.#redis.scripts);
+    const interpreted = interpretCommand(given, this.#redis.scripts);
     if (typeof interpreted === 'string') return interpreted;
     const command = atVirtualTime(interpreted, this.#redis.wallMs);
+
     const isQueued = this.#queued !== undefined || command[0] === 'MULTI';
 
     const timeoutMs = isQueued ? undefined : blockingMs(command);
@@ -119,30 +125,35 @@ export class RedisSession {
     timeoutMs: number,
   ): Promise<string | undefined> {
     if (command[0] === 'XREAD') await pinLastIds(connection, command);
+
     const { text } = await connection.send(['MULTI'], command, ['EXEC']);
     const reply = text.startsWith(listOfOne) ? text.slice(listOfOne.length) : text;
-    if (!nothing.test(reply)) return reply;
+    if (!nullReply.test(reply)) return reply;
 
     if (this.#parkedUntilMs === undefined) {
       this.#parkedUntilMs = this.#world.nowMs + timeoutMs;
       if (Number.isFinite(timeoutMs)) this.retry(this.#parkedUntilMs);
     }
-    return this.#world.nowMs >= this.#parkedUntilMs ? reply : undefined;
+
+    const hasTimedOut = this.#world.nowMs >= this.#parkedUntilMs;
+    return hasTimedOut ? reply : undefined;
   }
 
-  /** Returns the commands that have just been carried out. */
-  #track(command: Command): Command[] {
+  /** Tracks MULTI. Returns the commands that `command` has executed: itself, none, or for EXEC the queue. */
+  #track(command: RedisCommand): RedisCommand[] {
     const [name] = command;
     const queued = this.#queued;
+    const endsTransaction = name === 'EXEC' || name === 'DISCARD' || name === 'RESET';
+
     if (name === 'MULTI') this.#queued ??= [];
-    else if (name === 'EXEC' || name === 'DISCARD' || name === 'RESET') this.#queued = undefined;
+    else if (endsTransaction) this.#queued = undefined;
     else queued?.push(command);
 
     if (queued === undefined) return [command];
     return name === 'EXEC' ? queued : [];
   }
 
-  #reach(executed: readonly Command[], reply: string, hasChanged: boolean): Promise<void> | undefined {
+  #reach(executed: readonly RedisCommand[], reply: string, hasChanged: boolean): Promise<void> | undefined {
     const [first] = executed;
     if (first === undefined) return undefined;
     this.#world.trace(reply);
@@ -151,7 +162,7 @@ export class RedisSession {
     const { site } = peer;
     peer.site = undefined;
 
-    // An idle worker does these all the time.
+    // An idle queue worker sends these all the time, so no faults are injected at them.
     const isPoll = !hasChanged && (first[0]?.startsWith('EVAL') || blockingMs(first) !== undefined);
     const isStalledCheck = firstKeyOf(first)?.endsWith(':stalled');
     if (isPoll || isStalledCheck) return undefined;
@@ -163,12 +174,14 @@ export class RedisSession {
   }
 }
 
-/** `$` means the last entry when the command arrived, not when it is tried again. */
+/** Replaces the id `$` of an XREAD by the stream's last id, so that a retry sees entries added meanwhile. */
 async function pinLastIds(connection: RedisConnection, command: string[]): Promise<void> {
   const keysStart = command.findIndex((each) => /^streams$/i.test(each)) + 1;
   const count = (command.length - keysStart) / 2;
+
   for (let index = keysStart; index < keysStart + count; index++) {
     if (command[index + count] !== '$') continue;
+
     const { value } = await connection.send(['XREVRANGE', command[index] ?? '', '+', '-', 'COUNT', '1']);
     command[index + count] = String(value?.[0]?.[0] ?? '0-0');
   }

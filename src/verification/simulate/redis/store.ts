@@ -1,12 +1,12 @@
 import type { BackgroundWork, Row, TableStore, Tables } from '../tables/store.ts';
 import { keyGroupOf } from './commands.ts';
 import type { SimulatedRedis } from './server.ts';
-import { forEachKey } from './virtual-time.ts';
-import type { Value } from './wire.ts';
+import { luaForEachKey } from './virtual-time.ts';
+import type { RedisValue } from './wire.ts';
 
-const collect = (body: string): string => `local found = {} ${forEachKey(body)} return found`;
+const collect = (body: string): string => `local found = {} ${luaForEachKey(body)} return found`;
 
-/** A key that expires is a cache, a lock or a session, and may rightly differ between two runs. */
+/** Lua that reads the keys without an expiry. Others are caches, locks or sessions, and may differ by run. */
 const lastingKeys = collect(`
   local type = redis.call('TYPE', key).ok
   local read = ({ string = {'GET'}, hash = {'HGETALL'}, set = {'SMEMBERS'}, list = {'LRANGE', 0, -1},
@@ -19,7 +19,7 @@ const dumps = collect(
   `table.insert(found, { db, key, redis.call('PEXPIRETIME', key), redis.call('DUMP', key) })`,
 );
 
-/** BullMQ scores a delayed job with its time in ms times 4,096. A repeating job is never finished. */
+/** Lua that lists the BullMQ queues with jobs due by `ARGV[1]`, except repeating jobs, which never end. */
 const busyQueues = collect(`
   local queue = string.match(key, '^(.*):stalled%-check$') or string.match(key, '^(.*):active$')
   if queue and redis.call('EXISTS', queue .. ':id') == 1 then
@@ -29,10 +29,12 @@ const busyQueues = collect(`
     end
     if isBusy then table.insert(found, queue) end
   end`);
+
+/** BullMQ scores a delayed job with its due time in milliseconds times this. */
 const delayScale = 4_096;
 const soonMs = 30_000;
 
-/** Shows the explorer the keys as tables, and BullMQ's queues as background work. */
+/** Presents Redis to the explorer: its keys as tables, and BullMQ's queues as background work. */
 export class RedisStore implements TableStore, BackgroundWork {
   /** BullMQ takes up to a minute to notice a job whose worker has died. */
   readonly recoversSlowly = true;
@@ -43,8 +45,9 @@ export class RedisStore implements TableStore, BackgroundWork {
   }
 
   async snapshot(): Promise<Tables> {
-    const keys = await this.#collect<[string, string, Value]>(lastingKeys);
-    const isQueue = (key: string, value: Value): boolean =>
+    const keys = await this.#collect<[string, string, RedisValue]>(lastingKeys);
+
+    const isQueue = (key: string, value: RedisValue): boolean =>
       key.endsWith(':meta') && /bullmq|maxLenEvents/.test(String(value));
     const queues = keys
       .filter(([key, , value]) => isQueue(key, value))
@@ -52,9 +55,8 @@ export class RedisStore implements TableStore, BackgroundWork {
     const own = keys.filter(([key]) => !['bull:', ...queues].some((prefix) => key.startsWith(prefix)));
 
     const groups = Map.groupBy(own, ([key]) => `redis.${keyGroupOf(key)}`);
-    return Object.fromEntries(
-      [...groups].map(([name, group]) => [name, group.flatMap((each) => rowsOf(...each))]),
-    );
+    const tables = [...groups].map(([name, group]) => [name, group.flatMap((each) => rowsOf(...each))]);
+    return Object.fromEntries(tables);
   }
 
   async checkpoint(): Promise<() => Promise<boolean>> {
@@ -63,7 +65,7 @@ export class RedisStore implements TableStore, BackgroundWork {
     const takenMs = redis.wallMs;
 
     return async () => {
-      // Each key gets back the time that it had left.
+      // Each key is restored with the time to live that it had at the checkpoint.
       const commands = keys.flatMap(([db, key, deadline, dump]) => {
         const deadlineMs = Number(deadline) < 0 ? 0 : Number(deadline) + redis.wallMs - takenMs;
         return [
@@ -77,14 +79,12 @@ export class RedisStore implements TableStore, BackgroundWork {
   }
 
   async unfinished(): Promise<string[]> {
-    const queues = await this.#collect<string>(
-      busyQueues,
-      String((this.#redis.wallMs + soonMs) * delayScale),
-    );
+    const scoreMax = (this.#redis.wallMs + soonMs) * delayScale;
+    const queues = await this.#collect<string>(busyQueues, String(scoreMax));
     return [...new Set(queues)].map((queue) => `A job of the queue ${queue} has not finished.`);
   }
 
-  /** A job that is due much later is not explored. */
+  /** There are no timers to fire: BullMQ jobs that are due later than `soonMs` are not explored. */
   async timers(): Promise<string[]> {
     return [];
   }
@@ -92,19 +92,21 @@ export class RedisStore implements TableStore, BackgroundWork {
   async fire(): Promise<void> {}
 
   async #collect<T>(script: string, ...args: string[]): Promise<T[]> {
-    return ((await this.#redis.inspect((admin) => admin.ask('EVAL', script, '0', ...args))) ?? []) as T[];
+    const found = await this.#redis.inspect((admin) => admin.ask('EVAL', script, '0', ...args));
+    return (found ?? []) as T[];
   }
 }
 
-function rowsOf(key: string, type: string, content: Value): Row[] {
+function rowsOf(key: string, type: string, content: RedisValue): Row[] {
   const items = [content].flat().map(decode);
   if (type !== 'hash' && type !== 'zset') return items.map((value) => ({ key, value }));
+
   return items.flatMap((field, index) =>
     index % 2 === 0 ? [{ key, field, value: items[index + 1] }] : [],
   );
 }
 
-function decode(value: Value): unknown {
+function decode(value: RedisValue): unknown {
   const text = Buffer.from(String(value), 'latin1').toString();
   try {
     return JSON.parse(text);

@@ -1,4 +1,4 @@
-import type { Command } from './wire.ts';
+import type { RedisCommand } from './wire.ts';
 
 // The server must never expire a key by its own clock. So each deadline is stored as its virtual time plus
 // a century, and the simulation deletes the keys that are due. Commands are translated in Lua, because
@@ -6,7 +6,10 @@ import type { Command } from './wire.ts';
 
 export const centuryMs = 100 * 365 * 86_400_000;
 
-/** Gives a script a `redis` on virtual time, which it takes from the last argument. It is one line. */
+/**
+ * Lua that replaces a script's `redis` object by one on virtual time, which it takes from the last argument.
+ * It is joined into one line, so that the line numbers in a script's errors stay right.
+ */
 const prelude = `
 local redis = (function (real, now)
   local function whole(n) return string.format('%.0f', n) end
@@ -61,22 +64,23 @@ local redis = (function (real, now)
   }, { __index = real })
 end)(redis, tonumber(table.remove(ARGV)));`.replaceAll(/\s+/g, ' ');
 
-/** These depend on the clock, or on the order of a hash table, which each server seeds differently. */
+/** Commands that depend on the clock, or on the order of a hash table, which differs between servers. */
 const translated =
   /^(P?SETEX|SET|GETEX|P?EXPIRE(AT|TIME)?|P?TTL|TIME|XADD|S?SCAN|KEYS|S(MEMBERS|UNION|INTER|DIFF))$/;
 
 /** Returns the command that has the effect of the given one at a virtual time. */
-export function atVirtualTime(command: Command, wallMs: number): Command {
+export function atVirtualTime(command: RedisCommand, wallMs: number): RedisCommand {
   const [name = '', script = '', ...rest] = command;
   if (name === 'EVAL' || name === 'EVAL_RO') {
     return [name, script.replace(/^(#!.*\n)?/, (flags) => flags + prelude), ...rest, String(wallMs)];
   }
+
   if (!translated.test(name)) return command;
   return atVirtualTime(['EVAL', 'return redis.pcall(unpack(ARGV))', '0', ...command], wallMs);
 }
 
 /** Returns Lua that runs `body` for each `key` of each database `db`. */
-export const forEachKey = (body: string): string => `
+export const luaForEachKey = (body: string): string => `
   for db in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
     redis.call('SELECT', db)
     local keys = redis.call('KEYS', '*')
@@ -85,9 +89,9 @@ export const forEachKey = (body: string): string => `
   end`;
 
 /** Deletes the keys that are due at `ARGV[1]`. Returns the count of all changes, and the next deadline. */
-export const sweepScript = `
+export const expireKeysScript = `
   local now, earliest = tonumber(ARGV[1]), nil
-  ${forEachKey(`
+  ${luaForEachKey(`
     local at = redis.call('PEXPIRETIME', key) - ${centuryMs}
     if at > now then
       earliest = math.min(earliest or at, at)

@@ -4,14 +4,14 @@ import type { Program } from '../programs.ts';
 import type { Run } from '../run.ts';
 import type { StoryEvent } from '../world.ts';
 import { limits } from './limits.ts';
-import type { ReleaseName, Replacement } from './schedule.ts';
+import type { InstanceReplacement, ReleaseName } from './schedule.ts';
 
-/** The instances of one run that have two releases. It replaces them, and knows which ran what. */
-export class Fleet {
+/** The instances that a rollout replaces in one run. It records which release each ran, and when. */
+export class RolloutFleet {
   readonly #run: Run;
   readonly #programs: Record<ReleaseName, readonly Program[]>;
   /** The log events at which an instance switched to another release. */
-  readonly #switches = new Map<StoryEvent, Replacement>();
+  readonly #switches = new Map<StoryEvent, InstanceReplacement>();
 
   constructor(run: Run, successors: readonly Program[]) {
     this.#run = run;
@@ -35,7 +35,7 @@ export class Fleet {
   }
 
   /** Drains an instance and starts it again, as `holdfast restart` does. Runs in the client's process. */
-  async replace(replacement: Replacement): Promise<void> {
+  async replace(replacement: InstanceReplacement): Promise<void> {
     const { instance, to } = replacement;
     const { world, client } = this.#run;
     await this.#untilReady(instance, `${instance} does not start again`);
@@ -44,22 +44,22 @@ export class Fleet {
     process.onCrash.add(() => {
       world.replacements.set(instance, this.#programOf(instance, to));
       const text = to === 'new' ? 'replaces the old release' : 'is rolled back';
-      this.#switches.set(
-        world.tell({ type: 'note', from: instance, text, isReplacement: true }),
-        replacement,
-      );
+      const event = world.tell({ type: 'note', from: instance, text, isReplacement: true });
+      this.#switches.set(event, replacement);
     });
+
     world.tell({ type: 'note', from: instance, text: 'is told to stop' });
     process.terminate();
 
     await this.#until(() => !process.isAlive);
     if (process.isAlive) throw new Error(`${instance} does not stop.`);
+
     await this.#untilReady(instance, `${instance} cannot start the ${to} release`);
     await client.sleep(limits.discoveryMs);
     world.busy();
   }
 
-  /** Adds its release to the name of each process in the story. Call it once, after the run. */
+  /** Appends the release to each process name in the run's event log. Call it once, after the run. */
   labelStory(): void {
     const { story } = this.#run.world;
     const releases = new Map<string, ReleaseName>(this.instances.map((instance) => [instance, 'old']));
@@ -111,7 +111,7 @@ export class Fleet {
     throw new Error(lastLine ? `${problem}: ${lastLine.detail}` : `${problem}.`);
   }
 
-  /** Also resolves when the time is up. */
+  /** Waits until `isDone`, or for `limits.replaceMsMax` at most. It does not throw at the timeout. */
   async #until(isDone: () => boolean): Promise<void> {
     const { world, client } = this.#run;
     const endMs = world.nowMs + limits.replaceMsMax;

@@ -2,7 +2,7 @@
 export const limits = {
   /** The share of rollouts that are rolled back. */
   rollbackChance: 0.4,
-  /** The share of calls that are sent while an instance is being replaced, if it has a sibling. */
+  /** The share of calls that are sent during a replacement, if the service has another instance. */
   overlapChance: 0.4,
   /** How long an instance may take to drain, and its successor to become ready. */
   replaceMsMax: 60_000,
@@ -15,7 +15,7 @@ export const limits = {
   readsMax: 8,
   /** How long background work gets to finish before those reads are repeated. */
   readsQuietMs: 300,
-  /** After a rollback, work that waits this long is taken to need the new release. */
+  /** After a rollback, background work that waits this long is assumed to need the new release. */
   strandedMs: 8_000,
   strandedPollMs: 2_000,
   /** How often the clock is moved to fire the timers that generated calls have set. */

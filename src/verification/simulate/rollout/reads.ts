@@ -8,10 +8,10 @@ import { limits } from './limits.ts';
 type Values = Map<string, unknown>;
 
 /**
- * Checks that a replacement does not change what a service says about the same data. A field that only one
- * release returns is not compared, nor is one that differs between two reads from the same release.
+ * Checks that both releases return the same response for the same data. A field that only one release returns
+ * is not compared, nor is one that differs between two reads from the same release.
  */
-export class ReadCheck {
+export class ReleaseReadCheck {
   readonly #run: Run;
   readonly #isAccepted: (operation: string) => boolean;
   readonly #reads = new Set<Call>();
@@ -46,6 +46,7 @@ export class ReadCheck {
     for (const [index, { call }] of reads.entries()) {
       const difference = differenceOf(before[index], after[index]);
       if (difference === undefined) continue;
+
       throw new Error(
         `${describeCall(call)} changes with the release, although no data was written: ${difference}. ` +
           `If that is intended, accept 'release:${call.operation.name}' in the scenario.`,
@@ -56,22 +57,27 @@ export class ReadCheck {
   async #stableValues(reads: readonly { call: Call; number: number }[]): Promise<Values[]> {
     const readAll = (): Promise<Values[]> =>
       Promise.all(reads.map(({ call, number }) => this.#read(call, number)));
+
     const first = await readAll();
-    // A time in whole seconds must differ too.
+    // The pause makes a timestamp in whole seconds differ between the two reads, so that it is left out.
     await this.#run.client.sleep(1_000);
     const second = await readAll();
 
-    return first.map(
-      (values, index) =>
-        new Map([...values].filter(([path, value]) => isDeepStrictEqual(second[index]?.get(path), value))),
-    );
+    return first.map((values, index) => {
+      const stable = [...values].filter(([path, value]) =>
+        isDeepStrictEqual(second[index]?.get(path), value),
+      );
+      return new Map(stable);
+    });
   }
 
   async #read(call: Call, instance: number): Promise<Values> {
     const reply = await this.#run.send(call, instance);
-    // One of the releases may not know the operation or its input, and a limit may refuse the repetition.
     if (isSuccess(reply)) return new Map([['the outcome', 'ok'], ...valuesOf(reply.body, 'output')]);
-    return new Map(reply.status >= 500 ? [['the outcome', outcomeOf(reply)]] : []);
+
+    // A 4xx is not compared: one release may not know the operation, or a rate limit may refuse the repeat.
+    const isServerError = reply.status >= 500;
+    return new Map(isServerError ? [['the outcome', outcomeOf(reply)]] : []);
   }
 }
 
@@ -85,8 +91,10 @@ function valuesOf(value: unknown, path: string): [string, unknown][] {
 }
 
 function differenceOf(before: Values = new Map(), after: Values = new Map()): string | undefined {
-  const [path] = [...before].find(([each, value]) => after.has(each) && after.get(each) !== value) ?? [];
-  return (
-    path && `${path} was ${JSON.stringify(before.get(path))}, and is ${JSON.stringify(after.get(path))}`
-  );
+  for (const [path, value] of before) {
+    const hasChanged = after.has(path) && after.get(path) !== value;
+    if (hasChanged)
+      return `${path} was ${JSON.stringify(value)}, and is ${JSON.stringify(after.get(path))}`;
+  }
+  return undefined;
 }

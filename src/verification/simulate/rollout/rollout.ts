@@ -1,12 +1,12 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { ignore, type Prng } from '../../../foundation/std/index.ts';
 import type { Run } from '../run.ts';
-import type { Fleet } from './fleet.ts';
+import type { RolloutFleet } from './fleet.ts';
 import { limits } from './limits.ts';
-import type { ReadCheck } from './reads.ts';
+import type { ReleaseReadCheck } from './reads.ts';
 import type { ScheduledReplacement } from './schedule.ts';
 
-/** Set for the rollout's own calls. */
+/** Marks the calls that the rollout makes itself, which must not wait for a replacement. */
 const isOwnCall = new AsyncLocalStorage<true>();
 
 /**
@@ -15,20 +15,21 @@ const isOwnCall = new AsyncLocalStorage<true>();
  */
 export class Rollout {
   readonly #run: Run;
-  readonly #fleet: Fleet;
-  readonly #reads: ReadCheck | undefined;
+  readonly #fleet: RolloutFleet;
+  readonly #reads: ReleaseReadCheck | undefined;
   readonly #random: Prng;
   readonly #pending: ScheduledReplacement[];
-  /** Resolve when the latest replacement that is due has ended, and when it is about to begin. */
+  /** Resolves when the last queued replacement has ended. */
   #ended: Promise<void> = Promise.resolve();
+  /** Resolves when the last queued replacement is about to begin. */
   #begun: Promise<void> = Promise.resolve();
   #callCount = 0;
 
   constructor(
     run: Run,
-    fleet: Fleet,
+    fleet: RolloutFleet,
     schedule: readonly ScheduledReplacement[],
-    reads: ReadCheck | undefined,
+    reads: ReleaseReadCheck | undefined,
   ) {
     this.#run = run;
     this.#fleet = fleet;
@@ -57,7 +58,8 @@ export class Rollout {
 
   async #admit(): Promise<void> {
     this.#reads?.note(this.#run.lastCall);
-    this.#release(this.#callCount++);
+    this.#release(this.#callCount);
+    this.#callCount += 1;
 
     const overlaps = this.#reads === undefined && this.#random.chance(limits.overlapChance);
     await (overlaps ? this.#begun : this.#ended).catch(ignore);
@@ -77,6 +79,7 @@ export class Rollout {
       const previous = this.#ended;
       this.#ended = previous.then(() => isOwnCall.run(true, checked));
       this.#ended.catch(ignore);
+
       // A service with one instance is down during its replacement, so calls wait until that has ended.
       this.#begun = size > 1 ? previous : this.#ended;
     }

@@ -3,11 +3,11 @@ import type { Program } from '../programs.ts';
 import type { Run } from '../run.ts';
 import type { Scenario } from '../scenario.ts';
 import { type Played, type PlayOptions, play } from '../seeds/play.ts';
-import { Fleet } from './fleet.ts';
+import { RolloutFleet } from './fleet.ts';
 import { limits } from './limits.ts';
-import { ReadCheck } from './reads.ts';
+import { ReleaseReadCheck } from './reads.ts';
 import { Rollout } from './rollout.ts';
-import { drawSchedule } from './schedule.ts';
+import { drawRolloutSchedule } from './schedule.ts';
 import { resumeStrandedWork } from './stranded.ts';
 
 /** What happened in the rollout of one seed. */
@@ -16,7 +16,7 @@ export interface RolloutRecord {
   readonly instances: readonly string[];
   readonly isRolledBack: boolean;
   readonly warnings: readonly string[];
-  /** For the report of a failure. */
+  /** The lines that a failure report shows about the rollout. */
   readonly lines: readonly string[];
 }
 
@@ -46,7 +46,7 @@ export class Rollouts {
 
   /** Counts the workload's calls in a run without faults. Rejects with `OldReleaseFails`. */
   async calibrate(run: Run, options: PlayOptions): Promise<void> {
-    const rollout = new Rollout(run, new Fleet(run, this.#successors), [], undefined);
+    const rollout = new Rollout(run, new RolloutFleet(run, this.#successors), [], undefined);
     const workload: Scenario['workload'] = (simulated) =>
       rollout.during(() => this.#scenario.workload(simulated));
     const { failure } = await play(run, { ...this.#scenario, workload }, options);
@@ -57,18 +57,20 @@ export class Rollouts {
     if (failure !== undefined && !isLeftToSeeds) throw new OldReleaseFails(failure.error);
   }
 
-  /** Only even seeds have faults besides the rollout. */
+  /** Runs one seed. Even seeds inject faults during the rollout, and odd seeds test the rollout alone. */
   async play(run: Run, options: PlayOptions): Promise<Played> {
     const { seed } = run.world.universe;
     const hasFaults = seed % 2 === 0;
     const isAccepted = (operation: string): boolean =>
       `release:${operation}` in (this.#scenario.accept ?? {});
+
     // Comparing reads waits for work in flight, which can hide bugs. So only half of the seeds without faults
     // do it.
-    const reads = this.#isGenerated && seed % 4 === 1 ? new ReadCheck(run, isAccepted) : undefined;
+    const comparesReads = this.#isGenerated && seed % 4 === 1;
+    const reads = comparesReads ? new ReleaseReadCheck(run, isAccepted) : undefined;
 
-    const fleet = new Fleet(run, this.#successors);
-    const schedule = drawSchedule(run.client.random('rollout'), fleet.instances, this.#callCount);
+    const fleet = new RolloutFleet(run, this.#successors);
+    const schedule = drawRolloutSchedule(run.client.random('rollout'), fleet.instances, this.#callCount);
     const rollout = new Rollout(run, fleet, schedule, reads);
 
     const { world } = run;
@@ -78,14 +80,17 @@ export class Rollouts {
       if (world.faults.length > 0) return;
       warnings.push(...work.map((text) => `After a rollback, this waits for the new release: ${text}`));
     };
+
     const workload: Scenario['workload'] = async (simulated) => {
       if (!hasFaults) world.faultsUntilMs = 0;
       const result = await rollout.during(() => this.#scenario.workload(simulated));
+
       if (fleet.isRolledBack)
         resumeStrandedWork(run, fleet, onStranded).catch((error) => world.scheduler.fail(error));
       if (this.#isGenerated) await fireTimers(run);
       return result;
     };
+
     const played = await play(run, { ...this.#scenario, workload }, options);
 
     fleet.labelStory();
@@ -95,14 +100,14 @@ export class Rollouts {
   }
 }
 
-function describeOnlyInstances(fleet: Fleet): string[] {
+function describeOnlyInstances(fleet: RolloutFleet): string[] {
   const services = fleet.instances.map((instance) => fleet.serviceOf(instance));
   const single = services.filter((service) => fleet.sizeOf(service) === 1);
   if (single.length === 0) return [];
   return [`The two releases of ${single.join(', ')} never ran side by side, which needs instances: 2.`];
 }
 
-/** A delayed job or a sleeping saga of one release must be able to go on in the other. */
+/** Fires the timers of delayed jobs and sleeping sagas, which one release may set and the other must run. */
 async function fireTimers(run: Run): Promise<void> {
   for (let round = 0; round < limits.timerRounds; round++) {
     for (const timer of await run.timers()) await run.fire(timer);

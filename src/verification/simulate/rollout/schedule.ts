@@ -4,18 +4,18 @@ import { limits } from './limits.ts';
 export type ReleaseName = 'old' | 'new';
 
 /** One instance is stopped, and started with a release. */
-export interface Replacement {
+export interface InstanceReplacement {
   readonly instance: string;
   readonly to: ReleaseName;
 }
 
-export interface ScheduledReplacement extends Replacement {
-  /** How many calls the workload has begun by then. */
+export interface ScheduledReplacement extends InstanceReplacement {
+  /** The replacement starts once the workload has begun this many calls. */
   readonly afterCalls: number;
 }
 
 /** Draws the order of the instances, whether and when to roll back, and after which call each is replaced. */
-export function drawSchedule(
+export function drawRolloutSchedule(
   random: Prng,
   instances: readonly string[],
   callCount: number,
@@ -28,14 +28,18 @@ export function drawSchedule(
   const isRolledBack = random.chance(limits.rollbackChance);
   const isInterrupted = isRolledBack && random.chance(0.5);
   const replaced = isInterrupted ? order.slice(0, 1 + random.below(order.length)) : order;
-  const moves = [
-    ...replaced.map((instance) => ({ instance, to: 'new' as const })),
-    ...(isRolledBack ? replaced.map((instance) => ({ instance, to: 'old' as const })) : []),
-  ];
+  const moves: InstanceReplacement[] = replaced.map((instance) => ({ instance, to: 'new' }));
+  if (isRolledBack) {
+    for (const instance of replaced) moves.push({ instance, to: 'old' });
+  }
 
-  // A narrow window leaves much traffic to one release alone, and a wide one to both together.
+  // The replacements fall within a window of calls. With a narrow window, most calls meet one release alone.
+  // With a wide one, most calls meet both.
   const drawPlace = (first: number, last: number): number => first + random.below(last - first + 1);
-  const ends = random.chance(0.5) ? [0, callCount] : [drawPlace(0, callCount), drawPlace(0, callCount)];
-  const places = moves.map(() => drawPlace(Math.min(...ends), Math.max(...ends))).sort((a, b) => a - b);
+  const spansAllCalls = random.chance(0.5);
+  const ends = spansAllCalls ? [0, callCount] : [drawPlace(0, callCount), drawPlace(0, callCount)];
+
+  const places = moves.map(() => drawPlace(Math.min(...ends), Math.max(...ends)));
+  places.sort((a, b) => a - b);
   return moves.map((move, index) => ({ ...move, afterCalls: places[index] ?? callCount }));
 }

@@ -1,5 +1,5 @@
 import type { Run } from '../run.ts';
-import type { Fleet } from './fleet.ts';
+import type { RolloutFleet } from './fleet.ts';
 import { limits } from './limits.ts';
 
 /**
@@ -9,17 +9,18 @@ import { limits } from './limits.ts';
 const unattended = /is still (ready|delayed)\.$|has not handled all events|This program has no step/;
 
 /**
- * After a rollback, the work of a job, a consumer or a step that only the new release has can only wait. That
- * is no fault of the release, provided that the work ends when the release returns. So if some remains, this
- * rolls the release out again. It runs beside the invariant, until the run ends.
+ * After a rollback, a job, an event or a saga step that only the new release can handle is stranded. That is
+ * not a bug, provided that it completes when the new release returns. So if any work is stranded, this rolls
+ * the new release out again. It runs concurrently with the scenario's invariant check, until the run ends.
  */
 export async function resumeStrandedWork(
   run: Run,
-  fleet: Fleet,
+  fleet: RolloutFleet,
   onFound: (work: string[]) => void,
 ): Promise<void> {
   let firstSeenMs = new Map<string, number>();
   let stranded: string[] = [];
+
   while (stranded.length === 0) {
     await run.client.sleep(limits.strandedPollMs);
     const waiting = (await run.unfinished()).filter((work) => unattended.test(work));

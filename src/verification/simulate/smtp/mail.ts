@@ -1,4 +1,4 @@
-/** A mail that the stand-in for SMTP has accepted, whether or not its sender learned of that. */
+/** A mail that the simulated SMTP server has accepted, even if its sender never got the confirmation. */
 export interface ReceivedMail {
   /** The sender and the recipients of the envelope, which include those of `Bcc`. */
   readonly from: string;

@@ -6,10 +6,10 @@ const accepted = '250 OK';
 const authenticated = '235 Authenticated';
 /** The base64 of `Username:` and `Password:`. */
 const loginPrompts = ['334 VXNlcm5hbWU6', '334 UGFzc3dvcmQ6'];
-/** AUTH is accepted but not offered, because Nodemailer would then refuse the empty password of a .env. */
+/** AUTH is accepted but not advertised, because Nodemailer would then refuse an empty password. */
 const capabilities = ['250-smtp.simulated', '250-8BITMIME', '250 SMTPUTF8'];
 
-/** One connection to the stand-in for SMTP (RFC 5321). It accepts any password and any recipient. */
+/** One connection to the simulated SMTP server (RFC 5321). It accepts any password and any recipient. */
 export class SmtpSession {
   readonly #world: World;
   readonly #endpoint: Endpoint;
@@ -19,7 +19,7 @@ export class SmtpSession {
   #to: string[] = [];
   /** The lines since DATA. */
   #lines: string[] | undefined;
-  /** The replies to the remaining lines of a sign-in. */
+  /** The replies still to be sent in an AUTH exchange, one for each line from the client. */
   #signInReplies: string[] = [];
 
   constructor(world: World, endpoint: Endpoint, mails: ReceivedMail[]) {
@@ -45,12 +45,16 @@ export class SmtpSession {
 
     for (const line of lines) {
       if (this.#lines === undefined) {
-        this.#reply(this.#signInReplies.shift() ?? this.#command(Buffer.from(line, 'latin1').toString()));
+        const reply = this.#signInReplies.shift() ?? this.#command(Buffer.from(line, 'latin1').toString());
+        this.#reply(reply);
         if (/^QUIT/i.test(line)) this.#endpoint.end();
       } else if (line === '.') {
         void this.#deliver(Buffer.from(this.#lines.join('\r\n'), 'latin1'));
         this.#lines = undefined;
-      } else this.#lines.push(line.replace(/^\./, ''));
+      } else {
+        // A client doubles a leading dot (RFC 5321, 4.5.2).
+        this.#lines.push(line.replace(/^\./, ''));
+      }
     }
     return true;
   }
@@ -58,6 +62,7 @@ export class SmtpSession {
   #command(line: string): string {
     const [verb, method, initialResponse] = line.toUpperCase().split(' ');
     const address = /<(.*?)>/.exec(line)?.[1] ?? '';
+
     switch (verb) {
       case 'EHLO':
         return capabilities.join('\r\n');
@@ -80,8 +85,12 @@ export class SmtpSession {
         return '354 Send the message';
       case 'QUIT':
         return '221 Bye';
+      case 'HELO':
+      case 'RSET':
+      case 'NOOP':
+        return accepted;
       default:
-        return verb === 'HELO' || verb === 'RSET' || verb === 'NOOP' ? accepted : '502 Not implemented';
+        return '502 Not implemented';
     }
   }
 
@@ -95,6 +104,7 @@ export class SmtpSession {
 
     world.point(sender, 'before sending a mail');
     await world.reach(sender, { ...point, phase: 'before' });
+
     const failure = world.takeForcedFailure() ?? this.#drawFailure();
     await new Promise<void>((resolve) => sender.wake(resolve));
     if (failure === '500') return this.#reply('451 Try again later');
@@ -102,6 +112,7 @@ export class SmtpSession {
     this.#mails.push(mail);
     const text = `mail to ${mail.to.join(', ')}: ${mail.subject}`;
     world.tell({ type: 'request', from: sender.name, to: 'smtp', text, detail: mail.text || mail.html });
+
     world.point(sender, 'after sending a mail');
     await world.reach(sender, { ...point, phase: 'after' });
 

@@ -6,9 +6,9 @@ import { HoldfastError } from '../../../../foundation/std/index.ts';
 import type { Environment } from '../../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
 import { nodeCommandsOf } from '../node-command.ts';
-import { redirectConnections, refuseNativeCode, relayAndRun, scriptOf } from './guests.ts';
+import { redirectConnections, refuseNativeCode, relayAndRun, scriptCalling } from './guests.ts';
 
-export interface Confinement {
+export interface CommandConfinement {
   readonly workingFolder: string;
   readonly env: Environment;
   readonly scratchFolder: string;
@@ -22,10 +22,10 @@ interface Launch {
 }
 
 const refusedExitCode = 86;
-/** Outside a namespace, loopback may have a real server. */
+/** The database host that the command is given. Outside a namespace, 127.0.0.1 could be a real server. */
 const databaseHosts = { namespace: '127.0.0.1', interception: 'postgres.simulated' };
 
-/** With a namespace for process ids, nothing that the command starts outlives it. */
+/** The `--pid` namespace ensures that no process started by the command outlives it. */
 const unshare = [
   'unshare',
   ...(process.getuid?.() === 0 ? [] : ['--map-root-user']),
@@ -33,8 +33,8 @@ const unshare = [
 ];
 
 /**
- * A shell script whose arguments are Node, a script and socket files. It covers those files, because a
- * network namespace does not hide them.
+ * A shell script whose arguments are Node, a script and Unix socket files. It mounts /dev/null over those
+ * files, because a network namespace does not hide them.
  */
 const enterNamespace = `node=$0 script=$1; shift
   PATH=$PATH:/usr/sbin:/sbin ip link set lo up || exit
@@ -46,7 +46,7 @@ const enterNamespace = `node=$0 script=$1; shift
  * Runs a shell command that can reach nothing but `socketPath`: in a network namespace, or else, if it only
  * starts Node, with its connections intercepted. Rejects with `failed_precondition` if neither is possible.
  */
-export async function runConfined(command: string, confinement: Confinement): Promise<void> {
+export async function runConfined(command: string, confinement: CommandConfinement): Promise<void> {
   const isolated = inNamespace(command, confinement);
   const launches = isolated ?? intercepted(command, confinement);
   const env = environmentOf(confinement, isolated ? databaseHosts.namespace : databaseHosts.interception);
@@ -69,11 +69,13 @@ function refuse(command: string, why: string): never {
   throw new HoldfastError('failed_precondition', text);
 }
 
-function environmentOf({ env, workingFolder }: Confinement, host: string): Environment {
+function environmentOf({ env, workingFolder }: CommandConfinement, host: string): Environment {
   const databaseUrl = `postgres://postgres:postgres@${host}:5432/app`;
+  const isPostgresUrl = (value: string | undefined): boolean => /^postgres(ql)?:\/\//.test(value ?? '');
   const redirected = Object.entries(env)
     .filter(([name]) => !name.startsWith('PG'))
-    .map(([name, value]) => [name, /^postgres(ql)?:\/\//.test(value ?? '') ? databaseUrl : value]);
+    .map(([name, value]) => [name, isPostgresUrl(value) ? databaseUrl : value]);
+
   return {
     ...Object.fromEntries(redirected),
     PATH: [join(workingFolder, 'node_modules', '.bin'), env.PATH].join(delimiter),
@@ -87,16 +89,17 @@ function environmentOf({ env, workingFolder }: Confinement, host: string): Envir
   };
 }
 
-function save({ scratchFolder }: Confinement, name: string, script: string): string {
+function save({ scratchFolder }: CommandConfinement, name: string, script: string): string {
   writeFileSync(join(scratchFolder, name), script);
   return join(scratchFolder, name);
 }
 
-const preloading = (confinement: Confinement, script: string): string =>
+const preloading = (confinement: CommandConfinement, script: string): string =>
   `--require ${JSON.stringify(save(confinement, 'preload.cjs', script))}`;
 
-function inNamespace(command: string, confinement: Confinement): Launch[] | undefined {
+function inNamespace(command: string, confinement: CommandConfinement): Launch[] | undefined {
   if (process.platform !== 'linux') return undefined;
+
   const { socketPath } = confinement;
   const sockets = socketFiles().filter((path) => path !== socketPath);
   const argvFor = (script: string): string[] => [
@@ -110,16 +113,17 @@ function inNamespace(command: string, confinement: Confinement): Launch[] | unde
   ];
 
   const [program = '', ...probe] = argvFor('--version');
-  if (spawnSync(program, probe, { env: { PATH: confinement.env.PATH } }).status !== 0) return undefined;
+  const { status } = spawnSync(program, probe, { env: { PATH: confinement.env.PATH } });
+  const hasNamespaces = status === 0;
+  if (!hasNamespaces) return undefined;
 
-  const nodeOptions = preloading(confinement, scriptOf(redirectConnections, socketPath, true));
-  return [
-    {
-      argv: argvFor(
-        save(confinement, 'relay.cjs', scriptOf(relayAndRun, socketPath, command, nodeOptions)),
-      ),
-    },
-  ];
+  const nodeOptions = preloading(confinement, scriptCalling(redirectConnections, socketPath, true));
+  const relay = save(
+    confinement,
+    'relay.cjs',
+    scriptCalling(relayAndRun, socketPath, command, nodeOptions),
+  );
+  return [{ argv: argvFor(relay) }];
 }
 
 /**
@@ -132,16 +136,18 @@ function socketFiles(): string[] {
   return [...new Set([...listed, ...usual])];
 }
 
-function intercepted(command: string, confinement: Confinement): Launch[] {
+function intercepted(command: string, confinement: CommandConfinement): Launch[] {
   const commands = nodeCommandsOf(command, confinement.workingFolder);
+
   // `node --run` starts a shell without running any JavaScript first.
-  if (commands === undefined || commands.some(({ args }) => args.some((arg) => /^--run\b/.test(arg)))) {
+  const startsShell = commands?.some(({ args }) => args.some((arg) => /^--run\b/.test(arg)));
+  if (commands === undefined || startsShell) {
     refuse(command, 'It starts something other than Node.');
   }
 
   const script =
-    scriptOf(redirectConnections, confinement.socketPath, false) +
-    scriptOf(refuseNativeCode, refusedExitCode);
+    scriptCalling(redirectConnections, confinement.socketPath, false) +
+    scriptCalling(refuseNativeCode, refusedExitCode);
   const nodeOptions = preloading(confinement, script);
   return commands.map(({ env, args }) => ({
     argv: ['node', ...args],
@@ -169,6 +175,7 @@ async function run(
       output = (output + bytes).slice(-limits.migrationOutputLength);
     });
   }
+
   const [code] = await once(child, 'close');
   return { code, output: output.trim() };
 }

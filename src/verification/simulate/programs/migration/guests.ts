@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 // text, so they may use nothing but their parameters and Node's globals.
 
 /** Returns a CommonJS script that calls the function. */
-export function scriptOf<Args extends unknown[]>(
+export function scriptCalling<Args extends unknown[]>(
   guest: (load: NodeJS.Require, ...args: Args) => void,
   ...args: Args
 ): string {
@@ -12,7 +12,8 @@ export function scriptOf<Args extends unknown[]>(
 }
 
 /**
- * Redirects every connection of a Node process to the simulation's database, except those to its own tools.
+ * Redirects every connection of a Node process to the simulation's database. With `allowsUnixSockets`, Unix
+ * sockets other than PostgreSQL's are left alone, because build tools use them.
  */
 export function redirectConnections(
   load: NodeJS.Require,
@@ -26,12 +27,16 @@ export function redirectConnections(
 
   net.Socket.prototype.connect = function (this: Socket, ...args: unknown[]) {
     const [{ path }, onConnect] = Array.isArray(args[0]) ? args[0] : net._normalizeArgs(args);
-    if (path && allowsUnixSockets && !path.includes('.s.PGSQL')) return connect.apply(this, args);
+    const isAllowed = path && allowsUnixSockets && !path.includes('.s.PGSQL');
+    if (isAllowed) return connect.apply(this, args);
 
     connect.call(this, { path: socketPath }, onConnect ?? (() => {}));
+
     // A client that requires TLS gets a positive response, and then continues on its plain socket.
     this.write = (data: unknown, ...rest: unknown[]) => {
-      if (!(Buffer.isBuffer(data) && tlsRequest.equals(data))) return write.call(this, data, ...rest);
+      const isTlsRequest = Buffer.isBuffer(data) && tlsRequest.equals(data);
+      if (!isTlsRequest) return write.call(this, data, ...rest);
+
       setImmediate(() => this.push('S'));
       return true;
     };
@@ -45,6 +50,7 @@ export function redirectConnections(
     setImmediate(() => socket.emit('secureConnect'));
     return socket;
   };
+
   load('node:module').syncBuiltinESMExports();
 }
 
@@ -54,13 +60,16 @@ export function refuseNativeCode(load: NodeJS.Require, exitCode: number): void {
     load('node:fs').writeSync(2, `It starts ${Object(what).file ?? what}.\n`);
     return process.exit(exitCode);
   };
+
   const childProcess = load('node:child_process');
   childProcess.ChildProcess.prototype.spawn = refuse;
   for (const name of ['spawnSync', 'execSync', 'execFileSync']) childProcess[name] = refuse;
   process.execve = refuse;
 
+  // Password hashing is the only native code that is allowed: seed scripts need it, and it opens no socket.
   const { dlopen } = process;
   process.dlopen = (...args) => (/bcrypt|argon2/.test(args[1]) ? dlopen(...args) : refuse(args[1]));
+
   load('node:module').syncBuiltinESMExports();
 }
 

@@ -8,8 +8,10 @@ import { virtualSql, withRealSql } from '../../postgres/virtual-sql.ts';
 import { fatalError, MessageReader, mapSqlText } from '../../postgres/wire.ts';
 
 const insufficientPrivilege = '42501';
+/** The server's response to a request for TLS or GSS encryption that it declines. */
+const encryptionDeclined = 'N';
 
-/** A real server for a migration command. Every client gets the same database, whichever it names. */
+/** A proxy to PostgreSQL for a migration command. Every client gets the same database, whichever it names. */
 export class MigrationProxy {
   readonly #postgres: LockstepPostgres;
   readonly #database: string;
@@ -24,8 +26,11 @@ export class MigrationProxy {
   }
 
   async listen(socketPath: string): Promise<void> {
-    // Creates the database, before several clients ask for it at once.
-    await this.#postgres.databases.release(await this.#postgres.databases.acquire(this.#database));
+    // The first acquire creates the database, which must not happen for several clients at once.
+    const { databases } = this.#postgres;
+    const backend = await databases.acquire(this.#database);
+    await databases.release(backend);
+
     await once(this.#server.listen(socketPath), 'listening');
   }
 
@@ -45,34 +50,43 @@ export class MigrationProxy {
     try {
       for await (const bytes of client.iterator({ destroyOnReturn: false })) {
         if (server !== undefined) {
-          server.write(Buffer.concat(reader.read(bytes).map((each) => mapSqlText(each, rewrite))));
+          const messages = reader.read(bytes).map((each) => mapSqlText(each, rewrite));
+          server.write(Buffer.concat(messages));
           continue;
         }
+
         const opening = readStartupPacket(bytes);
         if (opening?.type === 'startup') server = await this.#connect(client, opening);
-        else if (opening?.type === 'tls' || opening?.type === 'gss') client.write('N');
+        else if (opening?.type === 'tls' || opening?.type === 'gss') client.write(encryptionDeclined);
         else break;
       }
     } catch (error) {
       if (error instanceof HoldfastError) this.#refusal ??= error;
       client.write(fatalError(insufficientPrivilege, describeError(error)));
     }
+
     client.end();
     server?.end();
   }
 
   async #connect(client: Socket, { settings }: Startup): Promise<Socket> {
     const { databases } = this.#postgres;
+
     // Each session has its own seed, so that sessions generate different UUIDs.
-    const seed = 1 / ++this.#sessionCount;
+    this.#sessionCount += 1;
+    const seed = 1 / this.#sessionCount;
     const backend = await databases.acquire(this.#database);
     await backend.command(sessionSql([['lock_timeout', '0'], ...settings], seed));
 
     const reader = new MessageReader();
     const server = backend.detach();
     this.#sockets.push(server);
-    server.on('data', (bytes: Buffer) => client.write(Buffer.concat(reader.read(bytes).map(withRealSql))));
+    server.on('data', (bytes: Buffer) => {
+      const messages = reader.read(bytes).map(withRealSql);
+      client.write(Buffer.concat(messages));
+    });
     server.on('close', () => client.end());
+
     client.write(startupResponse(databases.parameters));
     return server;
   }

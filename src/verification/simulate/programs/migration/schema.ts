@@ -21,12 +21,12 @@ export interface SchemaSource {
   readonly env: Environment;
 }
 
-/** pg_dump writes these for psql, and for roles and settings that this server may not have. */
+/** Lines of a pg_dump file that are skipped: psql commands, and roles or settings this server may lack. */
 const psqlCommand = /^\\(restrict|unrestrict|connect|c) .*/gm;
 const notForThisServer =
   /^(ALTER .* OWNER TO|GRANT|REVOKE|ALTER DEFAULT PRIVILEGES|SET \w+_timeout) .*;$/gm;
 const copyBlock = /^(COPY .* FROM stdin;)\r?\n([\s\S]*?)^\\\.\r?$/gm;
-/** What undoes a migration of dbmate, goose, sql-migrate or node-pg-migrate, up to the next migration. */
+/** Matches the "down" section of a migration for dbmate, goose, sql-migrate or node-pg-migrate. */
 const downSection =
   /^--\s*(migrate:down|\+goose down|\+migrate down|down migration)\b(.*(\r?\n(?!--.*\bup\b))?)*/gim;
 const copyData = 'd';
@@ -37,8 +37,11 @@ export async function createSchema(postgres: LockstepPostgres, source: SchemaSou
   if (sqlFile !== undefined) await applyFile(postgres, database, sqlFile);
   if (command === undefined) return;
 
-  const folder = mkdtempSync(join(tmpdir().length < 60 ? tmpdir() : '/tmp', 'holdfast-migration-'));
+  // The path of a Unix socket may have only about 100 characters.
+  const parent = tmpdir().length < 60 ? tmpdir() : '/tmp';
+  const folder = mkdtempSync(join(parent, 'holdfast-migration-'));
   const socketPath = join(process.platform === 'win32' ? '\\\\?\\pipe' : '', folder, 'socket');
+
   const proxy = new MigrationProxy(postgres, database);
   try {
     await proxy.listen(socketPath);
@@ -63,13 +66,17 @@ async function applyFile(postgres: LockstepPostgres, database: string, file: str
 
   const backend = await postgres.databases.acquire(database);
   await backend.command(sessionSql([['lock_timeout', '0']], 0));
+
   for (const sql of statementsOf(text)) {
-    const data = /\bFROM stdin$/i.test(sql) ? [message(copyData, rows.shift()), message(copyDone)] : [];
-    const response = await backend.send([query(virtualSql(confineSql(sql, postgres.isPrivate))), ...data]);
+    const isCopy = /\bFROM stdin$/i.test(sql);
+    const data = isCopy ? [message(copyData, rows.shift()), message(copyDone)] : [];
+    const rewritten = virtualSql(confineSql(sql, postgres.isPrivate));
+    const response = await backend.send([query(rewritten), ...data]);
 
     const problem = errorField(response, 'text');
     const start = sql.replaceAll(/^--.*/gm, '').trim().split('\n', 1);
     if (problem !== undefined) refuseFile(file, `cannot be applied: ${problem}, in: ${start}`);
   }
+
   await postgres.databases.release(backend);
 }

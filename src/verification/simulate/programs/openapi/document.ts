@@ -18,6 +18,7 @@ export class OpenApiDocument {
   constructor(file: string) {
     this.#file = file;
     this.root = Object(this.#load(file));
+
     if (this.root.swagger !== undefined)
       refuseFile(file, 'is Swagger 2. Convert it to OpenAPI 3.0 or 3.1.');
     if (!/^3\b/.test(String(this.root.openapi))) {
@@ -25,7 +26,7 @@ export class OpenApiDocument {
     }
   }
 
-  /** Follows references. Anything but an object counts as an empty one. */
+  /** Returns the object that a value stands for, following `$ref`. Anything but an object becomes `{}`. */
   part(given: unknown): OpenApiObject {
     let part = given;
     for (let count = 0; isRecord(part) && typeof part.$ref === 'string'; count++) {
@@ -41,7 +42,8 @@ export class OpenApiDocument {
   }
 
   #target(reference: string, home: string): unknown {
-    if (/^([a-z][\w+.-]*:|[\\/]{2})/i.test(reference)) {
+    const isRemote = /^([a-z][\w+.-]*:|[\\/]{2})/i.test(reference);
+    if (isRemote) {
       refuseFile(
         home,
         `has the remote $ref ${reference}, which is never fetched. Bundle the document first.`,
@@ -51,8 +53,10 @@ export class OpenApiDocument {
     const [path = '', pointer = ''] = reference.split('#');
     let target = this.#load(path === '' ? home : resolve(dirname(home), path));
     for (const key of pointer.split('/').slice(1)) {
-      target = Object(target)[unescapeUri(key).replaceAll('~1', '/').replaceAll('~0', '~')];
+      const name = unescapeUri(key).replaceAll('~1', '/').replaceAll('~0', '~');
+      target = Object(target)[name];
     }
+
     return target ?? refuseFile(home, `has a $ref to nothing: ${reference}`);
   }
 
@@ -64,9 +68,11 @@ export class OpenApiDocument {
       if (typeof value !== 'object' || value === null || this.#homes.has(value)) return;
       if (depth > limits.nestingMax)
         refuseFile(file, `is nested more than ${limits.nestingMax} levels deep.`);
+
       this.#homes.set(value, file);
       for (const item of Object.values(value)) mark(item, depth + 1);
     };
+
     mark(content, 0);
     this.#files.set(file, content);
     return content;
@@ -75,7 +81,8 @@ export class OpenApiDocument {
 
 function parseText(file: string, text: string): unknown {
   try {
-    return /^\s*\{\s*"/.test(text) ? JSON.parse(text) : parse(text, { merge: true, logLevel: 'error' });
+    const looksLikeJson = /^\s*\{\s*"/.test(text);
+    return looksLikeJson ? JSON.parse(text) : parse(text, { merge: true, logLevel: 'error' });
   } catch (error) {
     return refuseFile(file, `is not valid JSON or YAML: ${(error as Error).message.split('\n', 1)}`);
   }

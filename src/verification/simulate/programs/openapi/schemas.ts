@@ -1,12 +1,12 @@
 import type { JsonSchema } from '../../../../application/api/schemas/index.ts';
-import { sampleFile } from '../request.ts';
+import { sampleFilePlaceholder } from '../request.ts';
 import type { OpenApiDocument, OpenApiObject } from './document.ts';
 
 const bounds = { exclusiveMinimum: 'minimum', exclusiveMaximum: 'maximum' } as const;
 
 /** Turns the schemas of a document into plain JSON Schemas for requests. */
 export class RequestSchemas {
-  /** What the returned schemas refer to. */
+  /** The definitions that the references returned by `convert` point to. */
   readonly $defs: Record<string, JsonSchema> = {};
   readonly #document: OpenApiDocument;
   readonly #names = new Map<OpenApiObject, string>();
@@ -32,7 +32,9 @@ export class RequestSchemas {
     visited.add(schema);
     const { allOf, ...own } = schema;
     const others = this.#document.parts(allOf).filter((each) => !visited.has(each));
-    // A variant may extend the schema that lists the variants.
+
+    // With a discriminator, a variant may extend the schema that lists the variants. It must not inherit that
+    // list.
     const withoutChoice = (part: OpenApiObject): OpenApiObject =>
       part.discriminator ? { ...part, oneOf: undefined } : part;
     const isExtension = others.length > 1 || own.properties !== undefined;
@@ -54,10 +56,13 @@ export class RequestSchemas {
         schema.properties ? { allOf: [schema, choice] } : choice;
       return { anyOf: choices.map((choice) => this.convert(extended(choice))) };
     }
-    if (schema.format === 'binary' || schema.contentMediaType !== undefined) return { const: sampleFile };
+
+    if (schema.format === 'binary' || schema.contentMediaType !== undefined)
+      return { const: sampleFilePlaceholder };
 
     const plain: Record<string, unknown> = { ...schema };
     if (!Array.isArray(schema.enum)) delete plain.enum;
+
     // OpenAPI 3.0 marks a bound as exclusive with a flag.
     for (const [exclusive, inclusive] of Object.entries(bounds)) {
       if (schema[exclusive] === false) delete plain[exclusive];

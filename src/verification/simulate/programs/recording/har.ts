@@ -8,17 +8,17 @@ import { cookiesOf } from '../../calls/http.ts';
 import { parseIfJson } from '../../calls/values.ts';
 import { readInputFile, refuseFile } from '../input-file.ts';
 import { limits } from '../limits.ts';
-import { carriedHeaders, type RequestParts, sampleFile } from '../request.ts';
+import { type RequestParts, reusableHeadersOf, sampleFilePlaceholder } from '../request.ts';
 
 /** A recorded request, and the response that it had. */
-export interface Exchange {
+export interface RecordedExchange {
   readonly request: RequestParts;
   readonly reply: Reply;
 }
 
 const text = z.string().nullish();
 const Pairs = z.array(z.object({ name: z.string(), value: text, fileName: text })).nullish();
-/** Playwright may keep a body in a `_file` beside the recording. */
+/** A body in a HAR file. Playwright may store it in a separate file, which `_file` names. */
 const Content = z.object({ mimeType: text, text, encoding: text, params: Pairs, _file: text }).nullish();
 const Entry = z.object({
   _resourceType: text,
@@ -44,7 +44,7 @@ const browserHeader = /^(sec-|proxy-|if-none-match|if-modified-since|cookie$)/;
 const localHost = /^(localhost|127\.|\[::1\])|\.(localhost|local|test)$/;
 
 /** Returns the requests to the application, without assets and other origins. */
-export function readHar(file: string): Exchange[] {
+export function readHar(file: string): RecordedExchange[] {
   const calls = parseEntries(file).filter(isCall);
   const origin = applicationOrigin(calls);
   const own = calls.filter(({ request }) => new URL(request.url).origin === origin);
@@ -89,31 +89,39 @@ function parseEntries(file: string): Entry[] {
 
 function isCall({ request, response, _resourceType }: Entry): boolean {
   const url = URL.parse(request.url);
-  if (!url?.protocol.startsWith('http') || response.status < 200 || toolPath.test(url.pathname))
-    return false;
-  if (/^(POST|PUT|PATCH|DELETE)$/i.test(request.method)) return _resourceType !== 'ping';
+  if (!url?.protocol.startsWith('http')) return false;
+
+  const isAnswered = response.status >= 200;
+  if (!isAnswered || toolPath.test(url.pathname)) return false;
+
+  const isWrite = /^(POST|PUT|PATCH|DELETE)$/i.test(request.method);
+  if (isWrite) return _resourceType !== 'ping';
 
   const types = [_resourceType, response.content?.mimeType];
   const isAsset = assetPath.test(url.pathname) || types.some((type) => assetType.test(type ?? ''));
   return /^GET$/i.test(request.method) && !isAsset;
 }
 
-/** Prefers this machine and the site of the first page to third parties, and then an API to its pages. */
+/**
+ * Guesses which origin is the application. An API on this machine or on the site of the first page beats
+ * third parties. After that, the origin with the most writes and JSON responses wins.
+ */
 function applicationOrigin(calls: readonly Entry[]): string | undefined {
   const siteOf = (url = ''): string | undefined => URL.parse(url)?.hostname.split('.').slice(-2).join('.');
   const pageOrigin = calls.map(({ request }) => recordOf(headersOf(request)).origin).find(Boolean);
   const page =
     pageOrigin ?? calls.find(({ response }) => response.content?.mimeType?.includes('html'))?.request.url;
 
-  const scores = [...Map.groupBy(calls, ({ request }) => new URL(request.url).origin)].map(
-    ([origin, entries]) => {
-      const writes = entries.filter(({ request }) => !/^GET$/i.test(request.method)).length;
-      const reads = entries.filter(({ response }) => response.content?.mimeType?.includes('json')).length;
-      const isOwn = localHost.test(new URL(origin).hostname) || siteOf(origin) === siteOf(page);
-      return { origin, isOwnApi: isOwn && writes + reads > 0, weight: 3 * writes + reads };
-    },
-  );
-  return scores.sort((a, b) => Number(b.isOwnApi) - Number(a.isOwnApi) || b.weight - a.weight)[0]?.origin;
+  const byOrigin = Map.groupBy(calls, ({ request }) => new URL(request.url).origin);
+  const scores = [...byOrigin].map(([origin, entries]) => {
+    const writes = entries.filter(({ request }) => !/^GET$/i.test(request.method)).length;
+    const reads = entries.filter(({ response }) => response.content?.mimeType?.includes('json')).length;
+    const isOwn = localHost.test(new URL(origin).hostname) || siteOf(origin) === siteOf(page);
+    return { origin, isOwnApi: isOwn && writes + reads > 0, weight: 3 * writes + reads };
+  });
+
+  scores.sort((a, b) => Number(b.isOwnApi) - Number(a.isOwnApi) || b.weight - a.weight);
+  return scores[0]?.origin;
 }
 
 const recordOf = (pairs: [string, string][]): Record<string, string> => Object.fromEntries(pairs);
@@ -122,20 +130,21 @@ function headersOf({ headers }: Entry['request' | 'response']): [string, string]
   return (headers ?? []).map(({ name, value }) => [name.toLowerCase(), value ?? '']);
 }
 
-/** Some tools list cookies only apart from the headers, and some put several headers in one. */
+/** Some recorders list cookies only in `cookies`, and some join several cookie headers with line breaks. */
 function cookieLines(message: Entry['request' | 'response'], header: string): string[] {
   const lines = headersOf(message).flatMap(([name, value]) => (name === header ? value.split('\n') : []));
   return lines.length > 0 ? lines : (message.cookies ?? []).map(({ name, value }) => `${name}=${value}`);
 }
 
-function exchangeOf({ request, response }: Entry, folder: string): Exchange {
+function exchangeOf({ request, response }: Entry, folder: string): RecordedExchange {
   const url = new URL(request.url);
   const headers = recordOf(
     headersOf(request).filter(([name]) => !transportHeader.test(name) && !browserHeader.test(name)),
   );
   if (request.postData?.mimeType) headers['content-type'] ??= request.postData.mimeType;
 
-  // A server may compare `Origin` with these, find its tenant by them, or need them for a secure cookie.
+  // The recorded host and protocol are kept: a server may check `Origin` against them, find its tenant by
+  // them, or need them to set a secure cookie.
   headers.host = url.host;
   if (url.protocol === 'https:') headers['x-forwarded-proto'] ??= 'https';
 
@@ -151,7 +160,7 @@ function exchangeOf({ request, response }: Entry, folder: string): Exchange {
     reply: {
       status: response.status,
       body: parseIfJson(textOf(response.content, folder).replace(/^"([^"\\]*)"$/, '$1')),
-      headers: carriedHeaders(headersOf(response)),
+      headers: reusableHeadersOf(headersOf(response)),
       cookies: cookiesOf(cookieLines(response, 'set-cookie')),
     },
   };
@@ -160,25 +169,27 @@ function exchangeOf({ request, response }: Entry, folder: string): Exchange {
 function textOf(content: z.infer<typeof Content>, folder: string): string {
   const attached = content?._file && join(folder, basename(content._file));
   if (attached && existsSync(attached)) return readInputFile(attached);
+
   const given = content?.text ?? '';
   return content?.encoding === 'base64' ? Buffer.from(given, 'base64').toString() : given;
 }
 
-/** Browsers do not record the content of an uploaded file. */
+/** Decodes a request body. Browsers do not record an uploaded file, so a placeholder stands for it. */
 function bodyOf(content: z.infer<typeof Content>, type: string, folder: string): unknown {
   const body = textOf(content, folder);
   if (body === '') {
     const fields = content?.params?.map(({ name, value, fileName }) => [
       name,
-      fileName ? sampleFile : value,
+      fileName ? sampleFilePlaceholder : value,
     ]);
     return fields?.length ? Object.fromEntries(fields) : undefined;
   }
+
   if (type.includes('urlencoded')) return { ...parseQuery(body) };
   if (!type.startsWith('multipart/')) return parseIfJson(body);
 
   const fields = body.matchAll(/; name="([^"]*)"(; filename=)?[\s\S]*?\r\n\r\n([\s\S]*?)\r\n--/g);
   return Object.fromEntries(
-    [...fields].map(([, name, isFile, value]) => [name, isFile ? sampleFile : value]),
+    [...fields].map(([, name, isFile, value]) => [name, isFile ? sampleFilePlaceholder : value]),
   );
 }

@@ -1,6 +1,6 @@
 import type { Reply } from '../../calls/call.ts';
 import { fieldsOf, type Leaf, leavesOf, wordsOf } from '../../calls/values.ts';
-import type { Exchange } from './har.ts';
+import type { RecordedExchange } from './har.ts';
 
 // A recording was made on another database, where order 57 may be order 1 here. So each id or token in a
 // request is traced to the response that it came from, and is replaced by what that response holds now.
@@ -12,6 +12,7 @@ export interface IssuedValue extends Leaf {
 
 const identifying =
   /^(id|uuid|pk|slug|token|code|key|ref|reference|number|version|etag|cursor|location|csrf)$/;
+/** Field names that refer to another record without saying "id", such as `owner`. */
 const party = /^(from|to|source|target|sender|recipient|owner|assignee|parent|author|match)$/;
 const pageTag = /<(?:input|meta)\b[^>]*>/gi;
 
@@ -19,18 +20,19 @@ const pageTag = /<(?:input|meta)\b[^>]*>/gi;
 export const looksRandom = (value: unknown): value is string =>
   typeof value === 'string' && /^(?!\d{4}-\d\d-)(?=.*[\dA-Z])[^\s@]{16,}$/.test(value);
 
-/** Some servers issue a token with the word that goes before it in `Authorization`. */
+/** Strips a prefix such as `Bearer `, which some servers include in the token that they issue. */
 const withoutScheme = (value: unknown): unknown =>
   typeof value === 'string' ? value.replace(/^(Bearer|Token|JWT) (?=\S+$)/, '') : value;
 
-/** The values of a response that a client may use: those of its body, cookies and headers, and of forms. */
-export function issuedBy({ body, cookies, headers = {} }: Reply): Leaf[] {
+/** The values that a client may take from a response: from its body, cookies, headers and HTML forms. */
+export function valuesIssuedBy({ body, cookies, headers = {} }: Reply): Leaf[] {
   const tags = typeof body === 'string' ? (body.match(pageTag) ?? []) : [];
   const fields = tags.map((tag) => [
     /\bname=["']?([^"'\s>]*)/.exec(tag)?.[1],
     /\b(?:value|content)=["']?([^"'\s>]*)/.exec(tag)?.[1],
   ]);
-  // The last part of a location is what was created, if it is an id.
+
+  // After a creation, the last part of `Location` that has a digit is usually the new id.
   const location = headers.location?.split(/[/?&=]/).findLast((part) => /^[^:]*\d[^:]*$/.test(part));
   const id = typeof body === 'string' && /^\S{1,2000}$/.test(body) ? body : undefined;
 
@@ -40,26 +42,29 @@ export function issuedBy({ body, cookies, headers = {} }: Reply): Leaf[] {
 }
 
 /** Finds the responses that the values of recorded requests came from. */
-export class Links {
-  readonly #exchanges: readonly Exchange[];
+export class IssuedValueIndex {
+  readonly #exchanges: readonly RecordedExchange[];
   readonly #byValue: ReadonlyMap<string, IssuedValue[]>;
 
-  constructor(exchanges: readonly Exchange[]) {
+  constructor(exchanges: readonly RecordedExchange[]) {
     this.#exchanges = exchanges;
     const all = exchanges.flatMap(({ reply }, index) =>
-      issuedBy(reply).map((leaf) => ({ ...leaf, index })),
+      valuesIssuedBy(reply).map((leaf) => ({ ...leaf, index })),
     );
     this.#byValue = Map.groupBy(all, ({ value }) => String(value));
   }
 
-  /** `name` says what the value is in the request at `index`, such as `productId`. */
+  /** Finds the earlier response that a value in request number `index` came from. `name` is its field. */
   sourceOf(index: number, name: string, value: unknown): IssuedValue | undefined {
-    if ((typeof value !== 'string' && typeof value !== 'number') || value === '') return undefined;
+    const isScalar = typeof value === 'string' || typeof value === 'number';
+    if (!isScalar || value === '') return undefined;
+
     const wanted = wordsOf(name);
     const earlier = this.#byValue.get(String(value))?.filter((each) => each.index < index) ?? [];
 
     const scored = earlier.map((source) => ({ source, score: this.#score(source, wanted) }));
-    return scored.filter(({ score }) => score > 0).sort((a, b) => b.score - a.score)[0]?.source;
+    const [best] = scored.filter(({ score }) => score > 0).sort((a, b) => b.score - a.score);
+    return best?.source;
   }
 
   /**
@@ -67,36 +72,43 @@ export class Links {
    * names decide. Zero rules it out.
    */
   #score(source: IssuedValue, wanted: readonly string[]): number {
-    const { method, path } = (this.#exchanges[source.index] as Exchange).request;
+    const { method, path } = (this.#exchanges[source.index] as RecordedExchange).request;
     const [field = '', parent = ''] = fieldsOf(source).reverse();
     const words = wordsOf(field);
+
+    // The subject is what the value belongs to: `order` for `orderId`, for `order.id`, or for `id` of /order.
     const isNested = !/^(body|data|items|results|rows|headers)$/.test(parent);
     const collection = path.split('/').findLast((segment) => /^\D+$/.test(segment)) ?? '';
-    const subject = words.length > 1 ? words : wordsOf(isNested ? parent : collection);
+    const owner = isNested ? parent : collection;
+    const subject = words.length > 1 ? words : wordsOf(owner);
 
-    const isSameSubject = subject.some((word) => !identifying.test(word) && wanted.includes(word));
     const last = wanted.at(-1) ?? '';
     const isReference = identifying.test(last) || party.test(last) || subject.includes(last);
     const isIdentifier = identifying.test(words.at(-1) ?? '') || parent === 'cookies';
     const isVersionMismatch = (last === 'version') !== (words.at(-1) === 'version');
     const isLongText = typeof source.value === 'string' && source.value.length >= 8;
+
     const fits = isIdentifier && (isReference || isLongText) && !isVersionMismatch;
     if (!fits && !looksRandom(source.value)) return 0;
 
-    const isListed = source.path.some((key) => typeof key === 'number');
-    return (
-      1 +
-      (isSameSubject ? 8 : 0) +
-      (isListed ? 0 : 4) +
-      (words.at(-1) === last ? 2 : 0) +
-      (method === 'POST' ? 1 : 0)
-    );
+    const isSameSubject = subject.some((word) => !identifying.test(word) && wanted.includes(word));
+    const isInList = source.path.some((key) => typeof key === 'number');
+
+    let score = 1;
+    if (isSameSubject) score += 8;
+    if (!isInList) score += 4;
+    if (words.at(-1) === last) score += 2;
+    if (method === 'POST') score += 1;
+    return score;
   }
 }
 
-/** Returns what the new response has in the place of a recorded value. A list may be shorter now. */
+/** Returns the value that the new response has in place of a recorded one. */
 export function counterpartOf(source: IssuedValue, reply: Reply): unknown {
-  const alike = issuedBy(reply).filter((leaf) => fieldsOf(leaf).join() === fieldsOf(source).join());
-  const same = alike.find(({ value }) => value === source.value);
-  return (same ?? alike.find(({ path }) => path.join() === source.path.join()) ?? alike.at(-1))?.value;
+  const alike = valuesIssuedBy(reply).filter((leaf) => fieldsOf(leaf).join() === fieldsOf(source).join());
+  const sameValue = alike.find(({ value }) => value === source.value);
+  const samePosition = alike.find(({ path }) => path.join() === source.path.join());
+
+  // If a list is shorter than in the recording, its last item stands in.
+  return (sameValue ?? samePosition ?? alike.at(-1))?.value;
 }

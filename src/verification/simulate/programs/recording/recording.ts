@@ -3,16 +3,16 @@ import type { Call, CallableOperation, CallSource, Reply, Situation } from '../.
 import { fieldsOf, isRecord, leavesOf } from '../../calls/values.ts';
 import { limits } from '../limits.ts';
 import { sendRequest } from '../request.ts';
-import { type Exchange, readHar } from './har.ts';
-import { counterpartOf, Links, looksRandom } from './links.ts';
+import { type RecordedExchange, readHar } from './har.ts';
+import { counterpartOf, IssuedValueIndex, looksRandom } from './links.ts';
 import { redactorOf } from './secrets.ts';
 
 const tokenField = /^((access|auth)_?)?token$|^jwt$/i;
 
 /** A recorded request whose path has been split into a pattern and the ids in it. */
-interface RecordedRequest extends Exchange {
+interface RecordedRequest extends RecordedExchange {
   readonly operation: CallableOperation;
-  /** By parameter: its value, and the segment before it. */
+  /** For each path parameter: its recorded value, and the segment before it, such as `orders`. */
   readonly ids: ReadonlyMap<string, { readonly value: string; readonly collection: string }>;
 }
 
@@ -23,14 +23,14 @@ export class Recording implements CallSource {
   readonly redact: (text: string) => string;
   readonly #operations = new Map<string, CallableOperation>();
   readonly #requests: readonly RecordedRequest[];
-  readonly #links: Links;
-  /** Chrome leaves cookies and `Authorization` out of a recording, unless it is told otherwise. */
+  readonly #links: IssuedValueIndex;
+  /** Whether the recording has no cookies and no `Authorization`, which Chrome strips by default. */
   readonly #isSanitized: boolean;
 
   constructor(file: string, service: string) {
     const exchanges = readHar(file);
     this.redact = redactorOf(exchanges);
-    this.#links = new Links(exchanges);
+    this.#links = new IssuedValueIndex(exchanges);
     this.#requests = exchanges.map((exchange, index) => this.#read(exchange, index, service));
     this.#isSanitized = exchanges.every(
       ({ request }) =>
@@ -57,14 +57,17 @@ export class Recording implements CallSource {
     return [next, ...later, ...earlier].flatMap((index) => this.#callAt(index, replies) ?? []);
   }
 
-  #read(exchange: Exchange, index: number, service: string): RecordedRequest {
+  #read(exchange: RecordedExchange, index: number, service: string): RecordedRequest {
     const { method, path } = exchange.request;
     const ids = new Map<string, { value: string; collection: string }>();
+
     const pattern = path.split('/').map((segment, position, segments) => {
       const value = unescapeUri(segment);
       const collection = segments[position - 1] ?? '';
+
       const isIssued = this.#links.sourceOf(index, `${collection} id`, value) !== undefined;
-      if (!isIssued && !/^\d+$/.test(value) && !(looksRandom(value) && /\d/.test(value))) return segment;
+      const looksLikeId = /^\d+$/.test(value) || (looksRandom(value) && /\d/.test(value));
+      if (!isIssued && !looksLikeId) return segment;
 
       const parameter = ids.size === 0 ? 'id' : `id${ids.size + 1}`;
       ids.set(parameter, { value, collection });
@@ -82,18 +85,20 @@ export class Recording implements CallSource {
     const { request, operation, ids, reply } = this.#requests[index] as RecordedRequest;
     let isEarly = false;
 
+    // Replaces each recorded id or token in a value by its counterpart in the new responses.
     const carry = (value: unknown, name: string): unknown => {
       if (Array.isArray(value)) return value.map((item) => carry(item, name));
       if (isRecord(value))
         return mapValues(value, (item, key) => carry(item, key === 'id' ? `${name} id` : key));
 
       const source = this.#links.sourceOf(index, name, value);
-      // A token may be part of a longer text, such as `Bearer …`.
-      const carryPart = (part: string): string => (part === value ? part : String(carry(part, '')));
-      if (source === undefined)
-        return typeof value === 'string'
-          ? value.replaceAll(/(?<=^\w+ )\S{8,}$|[\w.-]{16,}/g, carryPart)
-          : value;
+      if (source === undefined) {
+        if (typeof value !== 'string') return value;
+
+        // A token may be part of a longer text, such as `Bearer …`.
+        const carryPart = (part: string): string => (part === value ? part : String(carry(part, '')));
+        return value.replaceAll(/(?<=^\w+ )\S{8,}$|[\w.-]{16,}/g, carryPart);
+      }
 
       const actual = replies[source.index];
       isEarly ||= actual === undefined;
@@ -101,27 +106,27 @@ export class Recording implements CallSource {
       return typeof value === 'number' ? Number(counterpart) : String(counterpart);
     };
 
-    const input = {
-      ...mapValues(Object.fromEntries(ids), ({ value, collection }) => carry(value, `${collection} id`)),
-      ...(Object.keys(request.query).length > 0 && { query: carry(request.query, request.path) }),
-      ...(request.body !== undefined && { body: carry(request.body, request.path) }),
-    };
+    const input = mapValues(Object.fromEntries(ids), ({ value, collection }) =>
+      carry(value, `${collection} id`),
+    );
+    if (Object.keys(request.query).length > 0) input.query = carry(request.query, request.path);
+    if (request.body !== undefined) input.body = carry(request.body, request.path);
+
     const headers = mapValues(request.headers, (value, name) =>
       name === 'host' ? value : String(carry(value, name)),
     );
 
     const earlier = replies.slice(0, index);
     const jar: Record<string, string> = Object.assign({}, ...earlier.map(({ cookies }) => cookies));
-    const cookies = mapValues(request.cookies, (value, name) =>
-      this.#links.sourceOf(index, `${name} token`, value)
-        ? String(carry(value, `${name} token`))
-        : (jar[name] ?? value),
-    );
+    const cookies = mapValues(request.cookies, (value, name) => {
+      const isIssued = this.#links.sourceOf(index, `${name} token`, value) !== undefined;
+      return isIssued ? String(carry(value, `${name} token`)) : (jar[name] ?? value);
+    });
+    if (isEarly) return undefined;
+
     const wasSignedIn = this.#isSanitized && reply.status !== 401;
     const credentials = wasSignedIn ? { cookies: jar, token: latestToken(earlier) } : { cookies };
-    return isEarly
-      ? undefined
-      : { operation, input, caller: { name: 'recorded', headers, ...credentials } };
+    return { operation, input, caller: { name: 'recorded', headers, ...credentials } };
   }
 }
 
@@ -143,10 +148,10 @@ function operationOf(service: string, method: string, pattern: string): Callable
   const send: CallableOperation['send'] = ({ input, caller }, { address }) => {
     const { query = {}, body, ...ids } = Object(input);
     const path = pattern.replaceAll(/(?<=\/):(id\d*)/g, (_, name) => encodeURIComponent(ids[name]));
-    const headers = {
-      ...caller?.headers,
-      ...(caller?.token && { authorization: `Bearer ${caller.token}` }),
-    };
+
+    const headers = { ...caller?.headers };
+    if (caller?.token) headers.authorization = `Bearer ${caller.token}`;
+
     return sendRequest(address(service), {
       method,
       path,
@@ -156,5 +161,6 @@ function operationOf(service: string, method: string, pattern: string): Callable
       cookies: caller?.cookies ?? {},
     });
   };
+
   return { name: `${method} ${pattern}`, service, method, send };
 }
