@@ -11,7 +11,7 @@ export interface BackoffPolicy {
   readonly jitter?: { readonly min: number; readonly max: number } | undefined;
 }
 
-/** Returns the pause after a failure, which is at least what the error asks for. */
+/** Returns the pause before the next attempt: exponential backoff, or the error's Retry-After if longer. */
 export function pauseMsAfter(
   { earlierCount, error }: { readonly earlierCount: number; readonly error: unknown },
   policy: BackoffPolicy,
@@ -34,11 +34,12 @@ export function retryAfterMsOf(error: unknown, wallMs: number): number {
   for (let depth = 0; depth < causesMax && typeof each === 'object' && each !== null; depth++) {
     const { retryAfterMs, headers, response, cause } = each as Record<string, unknown>;
     const header = headerIn(headers) ?? headerIn(Object(response).headers) ?? '';
-    const fromHeader = /^\s*\d+(\.\d+)?\s*$/.test(header)
-      ? Number(header) * 1_000
-      : Date.parse(header) - wallMs;
+    const isInSeconds = /^\s*\d+(\.\d+)?\s*$/.test(header);
+    const fromHeader = isInSeconds ? Number(header) * 1_000 : Date.parse(header) - wallMs;
+
     const delayMs = typeof retryAfterMs === 'number' ? retryAfterMs : fromHeader;
     if (delayMs > 0) return Math.min(delayMs, retryAfterMsMax);
+
     each = cause;
   }
   return 0;

@@ -28,7 +28,7 @@ export class Batcher<Row extends { readonly id: string }> {
     });
   }
 
-  /** The timer also detaches the statement from the deadline of the request that happened to come first. */
+  /** Flushing from a timer keeps the statement from inheriting the deadline of the first row's request. */
   #schedule(): void {
     if (this.#isBusy || this.#queue.length === 0) return;
     this.#isBusy = true;
@@ -37,16 +37,26 @@ export class Batcher<Row extends { readonly id: string }> {
 
   async #flush(): Promise<void> {
     const batch = this.#queue.splice(0, batchLengthMax);
-    // Of two writes to one row only the first is sent. The second is reported as a lost conflict.
+
+    // Of two writes to one row, only the first is sent. The second resolves to false, as after a conflict.
     const first = new Map<string, Row>();
-    for (const { row } of batch) if (!first.has(row.id)) first.set(row.id, row);
+    for (const { row } of batch) {
+      if (!first.has(row.id)) first.set(row.id, row);
+    }
+
     try {
       // All instances write rows in the order of their ids, which avoids deadlocks.
-      const written = await this.#write([...first.values()].sort((a, b) => (a.id < b.id ? -1 : 1)));
-      for (const { row, resolve } of batch) resolve(first.get(row.id) === row && written.has(row.id));
+      const rows = [...first.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
+      const written = await this.#write(rows);
+
+      for (const { row, resolve } of batch) {
+        const wasSent = first.get(row.id) === row;
+        resolve(wasSent && written.has(row.id));
+      }
     } catch (error) {
       for (const { reject } of batch) reject(error);
     }
+
     this.#isBusy = false;
     this.#schedule();
   }

@@ -12,7 +12,7 @@ export interface Drainable {
   release(hasFinished: boolean): Promise<void>;
 }
 
-/** Drains the work when the service does. Returns a function that drains it too, or waits for that drain. */
+/** Drains `work` when the service drains. The returned function starts that drain, or joins it if begun. */
 export function drainWithService(context: ServiceContext, work: Drainable): () => Promise<void> {
   let drained: Promise<void> | undefined;
 

@@ -1,4 +1,4 @@
-/** What jobs, consumers and sagas share. */
+/** Retries, polling, batching and draining for background work: jobs, event consumers and sagas. */
 
 export { type BackoffPolicy, pauseMsAfter, retryAfterMsOf } from './backoff.ts';
 export { Batcher } from './batcher.ts';

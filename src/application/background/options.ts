@@ -5,7 +5,7 @@ export function refuseDefinition(text: string): never {
   throw new HoldfastError('invalid_argument', text);
 }
 
-/** Returns a sentence for each option of `subject` that is not among `known`. */
+/** Returns an error message for each option in `given` that is not among `known`. */
 export function unknownOptions(subject: string, given: object, known: readonly string[]): string[] {
   return Object.keys(given)
     .filter((option) => !known.includes(option))
@@ -24,7 +24,7 @@ interface HandlerOptions {
   readonly shareTransaction?: boolean | undefined;
 }
 
-/** Checks what jobs and consumers have in common. */
+/** Checks the options `handle`, `effect` and `shareTransaction` of a job or a consumer. */
 export function checkHandler(subject: string, { handle, effect, shareTransaction }: HandlerOptions): void {
   const hasOneFunction = typeof (handle ?? effect) === 'function' && !(handle && effect);
   if (!hasOneFunction) refuseDefinition(`${subject} needs either handle or effect.`);

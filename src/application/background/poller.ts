@@ -1,7 +1,7 @@
 import type { Timer } from '../../foundation/host/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 
-/** Runs background work on request, and from then on at an interval, never twice at once. */
+/** Runs `work` when `within` asks for it, and from then on at an interval. Runs never overlap. */
 export class Poller {
   readonly #context: Pick<ServiceContext, 'host' | 'log'>;
   readonly #intervalMs: number;
@@ -25,10 +25,12 @@ export class Poller {
     this.#work = work;
   }
 
+  /** Makes the next run start in `delayMs` at the latest, or when the current run ends if that is later. */
   within(delayMs: number): void {
     const { clock } = this.#context.host;
     const atMs = clock.nowMs() + delayMs;
     if (atMs >= this.#nextMs || this.#isClosed) return;
+
     this.#nextMs = atMs;
     this.#timer?.cancel();
     if (!this.#isBusy) this.#timer = clock.setTimer(delayMs, () => void this.#run());
@@ -43,6 +45,7 @@ export class Poller {
     const { host, log } = this.#context;
     this.#isBusy = true;
     this.#nextMs = host.clock.nowMs() + this.#intervalMs;
+
     try {
       await this.#work();
       this.#isFailing = false;
@@ -50,6 +53,7 @@ export class Poller {
       if (!this.#isFailing && !this.#isClosed) log.warn({ status: this.#status, error });
       this.#isFailing = true;
     }
+
     this.#isBusy = false;
     const delayMs = this.#nextMs - host.clock.nowMs();
     this.#nextMs = Number.POSITIVE_INFINITY;

@@ -7,7 +7,7 @@ export class ReplicaDiscovery implements Discovery {
   readonly #known = new Map<string, Instance>();
   readonly #watchers = new Map<string, Set<(view: DiscoveryView) => void>>();
 
-  /** The highest number comes first, because the replicas prefer that one as their leader. */
+  /** The replicas' names in descending order of their number, because Raft prefers the highest as leader. */
   get names(): readonly string[] {
     return [...this.#known.keys()].sort((one, other) => numberOf(other) - numberOf(one));
   }
@@ -22,8 +22,9 @@ export class ReplicaDiscovery implements Discovery {
 
   know(instances: readonly Instance[]): void {
     this.#known.clear();
-    // A draining or starting replica may be the leader.
+    // Every replica is presented as ready, because a draining or starting one may be the leader.
     for (const each of instances) this.#known.set(each.id, { ...each, state: 'ready', weight: 1 });
+
     for (const [name, listeners] of this.#watchers) {
       for (const listener of listeners) listener(this.#viewOf(name));
     }

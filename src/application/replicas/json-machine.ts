@@ -11,7 +11,7 @@ export interface ReplicatedDefinition<State, Command, Result, Query, View> {
   query(state: State, query: Query): View;
 }
 
-export interface Outcome {
+export interface MachineOutcome {
   readonly value?: unknown;
   readonly error?: { readonly code: string; readonly message: string };
 }
@@ -29,6 +29,7 @@ export class JsonMachine<State, Command, Query> implements StateMachine {
     const [command] = JSON.parse(Buffer.from(bytes).toString()) as [Command];
     const result = Buffer.from(outcomeOf(() => this.#definition.apply(this.#state, command)));
     if (result.length <= replicatedLogLimits.resultBytesMax) return result;
+
     const message = `The command was applied, but its result (${result.length} bytes) is too large.`;
     return Buffer.from(JSON.stringify({ error: { code: 'internal', message } }));
   }
@@ -54,7 +55,7 @@ export class JsonMachine<State, Command, Query> implements StateMachine {
   }
 }
 
-/** An error is a result too: a committed command that crashed one replica would crash them all. */
+/** Returns a thrown error as a result, because a command that crashed one replica would crash them all. */
 function outcomeOf(run: () => unknown): string {
   try {
     return JSON.stringify({ value: run() });

@@ -28,7 +28,7 @@ export interface LeaderRequest {
   readonly timeoutMs?: number | undefined;
 }
 
-interface Waiting {
+interface PendingRequest {
   readonly request: LeaderRequest;
   readonly context: CallContext | undefined;
   readonly deadlineMs: number;
@@ -37,11 +37,14 @@ interface Waiting {
   timer: Timer | undefined;
   /** Aborts the attempt in flight. */
   sending: AbortController | undefined;
-  /** A replica may have received it without reporting the outcome. */
-  isOpen: boolean;
-  /** Until when it waits for another leader, after a leader's disk was full. */
-  roomDeadlineMs: number | undefined;
+  /** Whether a replica may have executed the request without reporting the outcome. */
+  mayHaveExecuted: boolean;
+  /** Set once a leader has reported a full disk: until when the request waits for another leader. */
+  diskFullDeadlineMs: number | undefined;
 }
+
+const misdirectedStatus = 421;
+const diskFullStatus = 507;
 
 /** The body of a 421 response. */
 interface Misdirected {
@@ -58,7 +61,7 @@ export class LeaderClient {
   readonly #options: LeaderClientOptions & Pick<ServiceContext, 'host' | 'log'>;
   readonly #replicas = new ReplicaDiscovery();
   readonly #calls: Calls;
-  readonly #step: (event: LeaderEvent<Waiting>) => void;
+  readonly #step: (event: LeaderEvent<PendingRequest>) => void;
   readonly #headers: Readonly<Record<string, string>>;
   #inFlight = 0;
   #timer: Timer | undefined;
@@ -67,7 +70,7 @@ export class LeaderClient {
     this.#options = { ...options, host, log };
     this.#headers = keyHeaders(env.clusterKey);
     this.#calls = callsBy(this.#replicas);
-    const core = new LeaderCore<Waiting>({ checkMs: options.checkMs ?? limits.leaderCheckMs });
+    const core = new LeaderCore<PendingRequest>({ checkMs: options.checkMs ?? limits.leaderCheckMs });
     this.#step = drive(core, (effect) => this.#run(effect));
   }
 
@@ -84,17 +87,27 @@ export class LeaderClient {
         const text = `${this.#options.label} has too many requests in flight.`;
         throw new HoldfastError('unavailable', text, { retryAfterMs: 1_000 });
       }
+
       const { clock } = this.#options.host;
       const context = currentContext();
       const ownMs = clock.nowMs() + (request.timeoutMs ?? limits.requestTimeoutMs);
       const deadlineMs = Math.min(ownMs, context?.deadlineMs ?? ownMs);
-      const waiting: Waiting = {
-        ...{ request, context, deadlineMs, resolve, reject },
-        ...{ timer: undefined, sending: undefined, isOpen: false, roomDeadlineMs: undefined },
+
+      const pending: PendingRequest = {
+        request,
+        context,
+        deadlineMs,
+        resolve,
+        reject,
+        timer: undefined,
+        sending: undefined,
+        mayHaveExecuted: false,
+        diskFullDeadlineMs: undefined,
       };
-      waiting.timer = clock.setTimer(deadlineMs - clock.nowMs(), () => this.#late(waiting));
+      pending.timer = clock.setTimer(deadlineMs - clock.nowMs(), () => this.#late(pending));
+
       this.#inFlight += 1;
-      this.#step({ type: 'request', request: waiting });
+      this.#step({ type: 'request', request: pending });
     });
   }
 
@@ -103,7 +116,7 @@ export class LeaderClient {
     await this.#calls.close();
   }
 
-  #run(effect: LeaderEffect<Waiting>): void {
+  #run(effect: LeaderEffect<PendingRequest>): void {
     switch (effect.type) {
       case 'send':
         void this.#send(effect.request, effect.replica);
@@ -125,81 +138,97 @@ export class LeaderClient {
     }
   }
 
-  async #send(waiting: Waiting, replica: string): Promise<void> {
-    const { request, context, deadlineMs } = waiting;
-    if (waiting.sending !== undefined) {
-      waiting.sending.abort();
-      waiting.isOpen = true;
+  async #send(pending: PendingRequest, replica: string): Promise<void> {
+    const { request, context, deadlineMs } = pending;
+    if (pending.sending !== undefined) {
+      pending.sending.abort();
+      pending.mayHaveExecuted = true;
     }
+
     const sending = new AbortController();
-    waiting.sending = sending;
+    pending.sending = sending;
     const { signal } = sending;
+
     const { method, path, json } = request;
     const headers = { ...this.#headers, ...request.headers };
     const timeoutMs = Math.max(1, deadlineMs - this.#options.host.clock.nowMs());
     const options = { method, path, json, headers, timeoutMs, signal, context, idempotent: true };
     const response = await this.#calls.request(replica, options).catch(failureOf);
     if (signal.aborted) return;
-    waiting.sending = undefined;
-    if (response instanceof HoldfastError) this.#failed(waiting, replica, response);
-    else if (response.status === 507) this.#diskFull(waiting, replica);
-    else if (response.status !== 421) this.#settle(waiting, () => waiting.resolve(response));
-    else this.#misdirected(waiting, replica, response.json() as Misdirected);
+
+    pending.sending = undefined;
+    if (response instanceof HoldfastError) this.#failed(pending, replica, response);
+    else if (response.status === diskFullStatus) this.#diskFull(pending, replica);
+    else if (response.status === misdirectedStatus)
+      this.#misdirected(pending, replica, response.json() as Misdirected);
+    else this.#settle(pending, () => pending.resolve(response));
   }
 
   #misdirected(
-    waiting: Waiting,
+    pending: PendingRequest,
     replica: string,
     { leader, may_have_executed = false }: Misdirected,
   ): void {
-    waiting.isOpen ||= may_have_executed;
+    pending.mayHaveExecuted ||= may_have_executed;
     const hint = leader === null ? undefined : this.#replicas.nameAt(leader.address);
-    this.#step({ type: 'turned-away', request: waiting, replica, hint });
+    this.#step({ type: 'turned-away', request: pending, replica, hint });
   }
 
   /** A leader with a full disk soon transfers its leadership, if another replica has free space. */
-  #diskFull(waiting: Waiting, replica: string): void {
+  #diskFull(pending: PendingRequest, replica: string): void {
     const { clock } = this.#options.host;
     const nowMs = clock.nowMs();
-    if (waiting.roomDeadlineMs === undefined) {
-      waiting.roomDeadlineMs = Math.min(nowMs + limits.diskFullWaitMs, waiting.deadlineMs);
-      waiting.timer?.cancel();
-      waiting.timer = clock.setTimer(waiting.roomDeadlineMs - nowMs, () => this.#late(waiting));
+    if (pending.diskFullDeadlineMs === undefined) {
+      pending.diskFullDeadlineMs = Math.min(nowMs + limits.diskFullWaitMs, pending.deadlineMs);
+      pending.timer?.cancel();
+      pending.timer = clock.setTimer(pending.diskFullDeadlineMs - nowMs, () => this.#late(pending));
     }
-    // An attempt that the deadline cuts off would turn a certain failure into an unknown outcome.
-    if (waiting.roomDeadlineMs - nowMs < limits.diskFullRetryMsMin) this.#late(waiting);
-    else this.#step({ type: 'turned-away', request: waiting, replica });
+
+    // No attempt starts shortly before the deadline: if it were cut off, its outcome would be unknown.
+    if (pending.diskFullDeadlineMs - nowMs < limits.diskFullRetryMsMin) this.#late(pending);
+    else this.#step({ type: 'turned-away', request: pending, replica });
   }
 
-  #failed(waiting: Waiting, replica: string, error: HoldfastError): void {
-    waiting.isOpen ||= error.mayHaveExecuted;
-    if (error.code === 'deadline_exceeded') this.#late(waiting);
-    // No other replica would accept the request either.
-    else if (!error.retryable) this.#settle(waiting, () => waiting.reject(error));
-    else this.#step({ type: 'turned-away', request: waiting, replica });
+  #failed(pending: PendingRequest, replica: string, error: HoldfastError): void {
+    pending.mayHaveExecuted ||= error.mayHaveExecuted;
+
+    if (error.code === 'deadline_exceeded') {
+      this.#late(pending);
+    } else if (error.retryable) {
+      this.#step({ type: 'turned-away', request: pending, replica });
+    } else {
+      // No other replica would accept the request either.
+      this.#settle(pending, () => pending.reject(error));
+    }
   }
 
-  #late(waiting: Waiting): void {
-    waiting.isOpen ||= waiting.sending !== undefined;
-    const isUnknown = waiting.isOpen && waiting.request.method === 'POST';
-    const isDiskFull = waiting.roomDeadlineMs !== undefined;
+  #late(pending: PendingRequest): void {
+    pending.mayHaveExecuted ||= pending.sending !== undefined;
+    const error = this.#timeoutErrorOf(pending);
+    this.#settle(pending, () => pending.reject(error));
+  }
+
+  #timeoutErrorOf(pending: PendingRequest): HoldfastError {
     const { label } = this.#options;
-    const error = isUnknown
-      ? new HoldfastError('deadline_exceeded', `${label} ${unknown}`)
-      : new HoldfastError('unavailable', `${label} ${isDiskFull ? diskFull : noLeader}`, {
-          mayHaveExecuted: false,
-          retryAfterMs: isDiskFull ? 5_000 : 1_000,
-        });
-    this.#settle(waiting, () => waiting.reject(error));
+    const isOutcomeUnknown = pending.mayHaveExecuted && pending.request.method === 'POST';
+    if (isOutcomeUnknown) return new HoldfastError('deadline_exceeded', `${label} ${unknown}`);
+
+    const isDiskFull = pending.diskFullDeadlineMs !== undefined;
+    return new HoldfastError('unavailable', `${label} ${isDiskFull ? diskFull : noLeader}`, {
+      mayHaveExecuted: false,
+      retryAfterMs: isDiskFull ? 5_000 : 1_000,
+    });
   }
 
-  #settle(waiting: Waiting, settle: () => void): void {
-    if (waiting.timer === undefined) return;
-    waiting.timer.cancel();
-    waiting.timer = undefined;
-    waiting.sending?.abort();
+  #settle(pending: PendingRequest, settle: () => void): void {
+    if (pending.timer === undefined) return;
+
+    pending.timer.cancel();
+    pending.timer = undefined;
+    pending.sending?.abort();
+
     this.#inFlight -= 1;
-    this.#step({ type: 'settled', request: waiting });
+    this.#step({ type: 'settled', request: pending });
     settle();
   }
 
@@ -229,7 +258,7 @@ function failureOf(error: unknown): HoldfastError {
 }
 
 function resultOf({ status }: CallResponse): CheckResult {
-  if (status === 421) return 'follows';
+  if (status === misdirectedStatus) return 'follows';
   return status === 200 || status === 404 ? 'leads' : 'silent';
 }
 

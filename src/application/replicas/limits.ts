@@ -6,14 +6,14 @@ export const limits = {
   requestTimeoutMs: 10_000,
   /** How long a request waits for another leader when the leader's disk is full. */
   diskFullWaitMs: 4_000,
-  /** A refused request is not retried when less than this remains of that wait. */
+  /** After a full disk, a request is not sent again when less than this remains of `diskFullWaitMs`. */
   diskFullRetryMsMin: 400,
   /** Interval of leader checks while a leader is known, and while none is. */
   leaderCheckMs: 250,
   searchMs: 50,
   checkTimeoutMs: 1_000,
-  /** Redirects and failures that are acted on at once between two rounds of checks. */
-  hasteMax: 3,
+  /** How many redirects and failures are acted on at once, before waiting for the next round of checks. */
+  immediateRetriesMax: 3,
   /** A repeated refusal of a peer is logged the first time, and then once in this many. */
   refusalsEach: 100,
   refusedPeersMax: 512,

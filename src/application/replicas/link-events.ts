@@ -4,17 +4,19 @@ import { limits } from './limits.ts';
 
 /** Logs the events of links between replicas. Repeated refusals are counted until the link goes down. */
 export function logLinkEvents(log: Logger): (event: LinkEvent) => void {
-  /** Counts by peer and kind. The peer that was refused least recently comes first. */
+  /** Refusals by peer and kind, in least-recently-used order. */
   const refusals = new Map<string, Map<string, number>>();
   const countRefusal = (address: string, kind: string): number => {
     const kinds = refusals.get(address) ?? new Map<string, number>();
     const times = (kinds.get(kind) ?? 0) + 1;
+
     refusals.delete(address);
     refusals.set(address, kinds.set(kind, times));
-    // An unauthenticated peer can claim any address.
+    // The map is bounded, because an unauthenticated peer can claim any number of addresses.
     if (refusals.size > limits.refusedPeersMax) refusals.delete(refusals.keys().next().value ?? '');
     return times;
   };
+
   return (event) => {
     switch (event.type) {
       case 'up':
@@ -35,9 +37,12 @@ export function logLinkEvents(log: Logger): (event: LinkEvent) => void {
       case 'refused': {
         const { address: peer, there, reason, why: error } = event;
         const times = countRefusal(peer ?? '', `${there} ${reason}`);
-        if (times > 1 && times % limits.refusalsEach !== 0) return;
+        const isLogged = times === 1 || times % limits.refusalsEach === 0;
+        if (!isLogged) return;
+
         const by = there ? 'the peer' : 'this replica';
-        return log.warn('peer refused', { peer, by, reason, ...(times > 1 && { times }), error });
+        const repeats = times > 1 ? { times } : {};
+        return log.warn('peer refused', { peer, by, reason, ...repeats, error });
       }
       default:
     }

@@ -13,6 +13,7 @@ export function logRaftEvents(log: Logger): (event: LogEvent | JournalEvent) => 
   const logLink = logLinkEvents(log);
   const logJournal = logJournalEvents(log);
   let electionTerm = 0;
+
   return (event) => {
     switch (event.type) {
       case 'link':
@@ -20,7 +21,7 @@ export function logRaftEvents(log: Logger): (event: LogEvent | JournalEvent) => 
       case 'leader':
         return log.info('leader', { id: event.id, term: event.term });
       case 'election':
-        // A replica without a quorum campaigns for the same term twice a second.
+        // Each term is logged once, because a replica without a quorum campaigns for it twice a second.
         if (event.term !== electionTerm)
           log.info('election started', { term: event.term, because: event.cause });
         electionTerm = event.term;

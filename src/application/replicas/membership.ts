@@ -13,12 +13,13 @@ export interface ReplicaMembership extends Member {
 }
 
 /** Finds this instance among its peers. Its id is its position in `REPLICA_ADDRESSES`, from 1. */
-export function replicaOf({ name, env }: ServiceContext): ReplicaMembership {
+export function replicaMembershipOf({ name, env }: ServiceContext): ReplicaMembership {
   const schema = {
     REPLICA_ADDRESS: variable.address().optional(),
     REPLICA_ADDRESSES: variable.list(variable.address(), limits.replicasMax).optional(),
   };
   const { REPLICA_ADDRESS: own, REPLICA_ADDRESSES: all = [] } = readVariables(schema, env.variables);
+
   const members = all.map((address, index) => ({ id: index + 1, address }));
   const member = members.find(({ address }) => address === own);
   if (member === undefined) {
@@ -28,6 +29,7 @@ export function replicaOf({ name, env }: ServiceContext): ReplicaMembership {
         `In holdfast.config.ts, give ${name} the setting env: replicaEnv.`,
     );
   }
+
   const { dataFolder = join('.holdfast', 'data', name) } = env;
   const folder = dataFolder === ':memory:' ? undefined : join(dataFolder, `replica-${member.id}`);
   return { ...member, members, folder };

@@ -6,7 +6,7 @@ import { countEvents, watchCausalStore, watchReplicatedLog } from '../../storage
 import type { ReplicatedLog, ReplicatedLogOptions } from '../../storage/replicated-log/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import { logRaftEvents } from './log-events.ts';
-import { replicaOf } from './membership.ts';
+import { replicaMembershipOf } from './membership.ts';
 import { logStoreEvents } from './store-events.ts';
 
 interface FatalOption {
@@ -34,15 +34,19 @@ export async function openStore(
   options: StoreOptions = {},
 ): Promise<CausalStore> {
   const { openCausalStore } = await import('../../storage/causal-store/index.ts');
-  const { address, folder, members } = options.address === undefined ? replicaOf(context) : options;
+
+  const { address, folder, members } =
+    options.address === undefined ? replicaMembershipOf(context) : options;
   const addresses = members?.map((member) => (typeof member === 'string' ? member : member.address)) ?? [];
   const observe = toAll(logStoreEvents(context.log), countEvents(context.meter));
   const all = { ...options, address: address ?? '', members: addresses, folder, observe };
+
   const store = await new Promise<CausalStore>((resolve, reject) =>
     openCausalStore({ ...all, ...providedBy(context, options) }, (opened) =>
       opened.ok ? resolve(opened.store) : reject(new HoldfastError('failed_precondition', opened.message)),
     ),
   );
+
   watchCausalStore(context.meter, store);
   if (addresses.length > 0) context.acceptConnections(linkMagic, (connection) => store.accept(connection));
   app.addHook('onClose', () => new Promise<void>((resolve) => store.close(resolve)));
@@ -56,14 +60,21 @@ export async function openLog(
   options: LogOptions,
 ): Promise<ReplicatedLog> {
   const { openReplicatedLog } = await import('../../storage/replicated-log/index.ts');
-  const { id = 0, members = [], folder } = options.id === undefined ? replicaOf(context) : options;
+
+  const {
+    id = 0,
+    members = [],
+    folder,
+  } = options.id === undefined ? replicaMembershipOf(context) : options;
   const observe = toAll(logRaftEvents(context.log), countEvents(context.meter));
   const all = { ...options, id, members, folder, observe };
+
   const log = await new Promise<ReplicatedLog>((resolve, reject) =>
     openReplicatedLog({ ...all, ...providedBy(context, options) }, (opened) =>
       opened.ok ? resolve(opened.log) : reject(new HoldfastError('failed_precondition', opened.message)),
     ),
   );
+
   watchReplicatedLog(context.meter, log);
   context.acceptConnections(linkMagic, (connection) => log.accept(connection));
   app.addHook('onClose', () => new Promise<void>((resolve) => log.close(resolve)));

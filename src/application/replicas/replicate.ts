@@ -3,9 +3,9 @@ import { type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
 import { currentTraceparent, instanceAt } from '../../network/calls/serving/index.ts';
 import type { Proposed, ReadResult, ReplicatedLog } from '../../storage/replicated-log/index.ts';
 import { internalPrefix, type ServiceContext } from '../service/index.ts';
-import type { Outcome, ReplicatedDefinition } from './json-machine.ts';
+import type { MachineOutcome, ReplicatedDefinition } from './json-machine.ts';
 import { LeaderClient, type LeaderRequest } from './leader-client.ts';
-import { replicaOf } from './membership.ts';
+import { replicaMembershipOf } from './membership.ts';
 import { openLog } from './open.ts';
 
 /** Replicated state, usable at any instance: requests are forwarded to the leader, across failovers. */
@@ -39,36 +39,42 @@ export async function replicate<State extends object, Command, Result, View, Que
   const { JsonMachine } = await import('./json-machine.ts');
   const machine = new JsonMachine(definition);
   const log = await openLog(app, context, { machine });
+
   const guard = { onRequest: context.requireKey };
   app.post<{ Body: { command: Command; key: string } }>(path, guard, async ({ body }, reply) => {
     const command = Buffer.from(JSON.stringify([body.command]));
     const proposed = await new Promise<Proposed>((done) =>
       log.propose(command, done, body.key, currentTraceparent()),
     );
+
     if (proposed.kind === 'applied')
       return reply.type('application/json').send(Buffer.from(proposed.result));
     return refuse(reply, log, proposed.kind === 'refused' ? proposed.why : proposed.kind);
   });
+
   const atLeader = async (reply: FastifyReply, respond: () => unknown): Promise<unknown> => {
     const state = await new Promise<ReadResult>((done) => log.read(done));
     return state === 'ready' ? respond() : refuse(reply, log, state);
   };
+
   app.get(path, guard, (_request, reply) => atLeader(reply, () => ({})));
   app.put<{ Body: { query: Query } }>(path, guard, ({ body }, reply) =>
     atLeader(reply, () => machine.query(body.query)),
   );
 
   const client = new LeaderClient(context, { label: context.name, checkPath: path });
-  const { members } = replicaOf(context);
+  const { members } = replicaMembershipOf(context);
   client.setReplicas(
     members.map(({ id, address }) => instanceAt(`${context.name}-${id}`, `http://${address}`)),
   );
   app.addHook('onClose', () => client.close());
+
   const send = async <Value>(request: LeaderRequest): Promise<Value> => {
-    const { value, error } = (await client.request(request)).json() as Outcome;
+    const { value, error } = (await client.request(request)).json() as MachineOutcome;
     if (error === undefined) return value as Value;
     throw new HoldfastError(error.code as ErrorCode, error.message);
   };
+
   const newKey = (): string => Buffer.from(context.host.random.bytes(16)).toString('hex');
   return {
     propose: (command, { key } = {}) =>
@@ -77,7 +83,7 @@ export async function replicate<State extends object, Command, Result, View, Que
   };
 }
 
-/** Responds as `LeaderClient` expects. */
+/** Refuses a request with the status and body that `LeaderClient` understands: 507 or 421. */
 function refuse(
   reply: FastifyReply,
   log: ReplicatedLog,

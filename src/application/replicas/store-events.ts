@@ -9,6 +9,7 @@ export function logStoreEvents(log: Logger): (event: StoreEvent | JournalEvent) 
   const logLink = logLinkEvents(log);
   const logJournal = logJournalEvents(log);
   const logError = (error: string, fields = {}): void => log.error({ ...fields, error });
+
   return (event) => {
     switch (event.type) {
       case 'link':

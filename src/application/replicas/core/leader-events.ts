@@ -24,11 +24,11 @@ export type CheckResult = 'leads' | 'follows' | 'gone' | 'silent';
 
 /** @internal */
 export type LeaderEffect<Token> =
-  /** Sends a request, and aborts it if it is in flight to another replica. Its key makes it execute once. */
+  /** Sends a request, aborting any attempt at another replica. Its idempotency key makes it execute once. */
   | { readonly type: 'send'; readonly request: Token; readonly replica: string }
   /** Checks whether a replica is the leader. */
   | { readonly type: 'check'; readonly replica: string }
-  /** Wakes the core once, this much later; replaces an earlier one. */
+  /** Asks for one `woken` event after this delay. It replaces any earlier `wake`. */
   | { readonly type: 'wake'; readonly afterMs: number }
   | { readonly type: 'report'; readonly report: LeaderReport };
 

@@ -110,7 +110,7 @@ it('circular leader hints are followed only a bounded number of times', () => {
     at = next;
     sendings += 1;
   }
-  expect(sendings).toBe(limits.hasteMax);
+  expect(sendings).toBe(limits.immediateRetriesMax);
   expect(core.leader).toBeUndefined();
 });
 
@@ -121,7 +121,7 @@ it('resends to a leader that rejects everything are bounded per polling round', 
     step(away('a', '3'));
     if (step(checked('3', 'leads')).includes('a>3')) sendings += 1;
   }
-  expect(sendings).toBeLessThanOrEqual(limits.hasteMax + 1);
+  expect(sendings).toBeLessThanOrEqual(limits.immediateRetriesMax + 1);
 });
 
 it('limits the requests in flight at the leader and queues the rest in order', () => {

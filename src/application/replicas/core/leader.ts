@@ -19,7 +19,8 @@ export interface LeaderOptions {
  *
  * - A request is at one replica at a time, or waits. The leader has at most `atLeaderMax`.
  * - All requests share one search, so a failover costs each at most one more attempt.
- * - Redirects may be stale and form a cycle, so `hasteMax` bounds how many are followed between two rounds.
+ * - Redirects may be stale and form a cycle, so at most `immediateRetriesMax` are followed between two
+ *   rounds of checks.
  * @internal
  */
 export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<Token>> {
@@ -67,11 +68,15 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   #setReplicas(replicas: readonly string[]): Effects<Token> {
     const isFirst = this.#replicas.length === 0;
     this.#replicas = replicas;
-    for (const replica of this.#queried) if (!replicas.includes(replica)) this.#queried.delete(replica);
+    for (const replica of this.#queried) {
+      if (!replicas.includes(replica)) this.#queried.delete(replica);
+    }
+
     const [preferred] = replicas;
-    if (preferred === undefined) return this.#leader === undefined ? [] : this.#lose();
     if (this.#leader !== undefined) return replicas.includes(this.#leader) ? [] : this.#lose();
-    // No replica has been checked yet, so guess the one that the replicas also prefer.
+    if (preferred === undefined) return [];
+
+    // Before any check has been made, the best guess is the replica that Raft prefers as its leader.
     const guess = isFirst ? this.#follow(preferred) : [];
     return [...guess, ...this.#checkAll(), this.#wake()];
   }
@@ -79,11 +84,14 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   #onRejected(request: Token, replica: string, hint: string | undefined): Effects<Token> {
     // The request was abandoned or sent to another replica in the meantime.
     if (this.#requests.get(request) !== replica) return [];
+
     this.#requests.set(request, undefined);
     if (replica !== this.#leader) return this.#place(request);
+
     this.#atLeader -= 1;
     const isUseful = hint !== undefined && hint !== replica && this.#replicas.includes(hint);
-    if (!isUseful || this.#immediateRetries >= limits.hasteMax) return this.#lose();
+    if (!isUseful || this.#immediateRetries >= limits.immediateRetriesMax) return this.#lose();
+
     this.#immediateRetries += 1;
     return this.#follow(hint);
   }
@@ -107,7 +115,8 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
     const replica = this.#leader as string;
     this.#leader = undefined;
     const report = { type: 'report', report: { type: 'lost', replica } } as const;
-    if (this.#immediateRetries >= limits.hasteMax) return [report, this.#wake()];
+
+    if (this.#immediateRetries >= limits.immediateRetriesMax) return [report, this.#wake()];
     this.#immediateRetries += 1;
     return [report, ...this.#checkAll(), this.#wake()];
   }
@@ -116,6 +125,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
     const at = this.#requests.get(request);
     this.#requests.delete(request);
     if (at === undefined || at !== this.#leader) return [];
+
     this.#atLeader -= 1;
     return this.#placeAll();
   }
@@ -124,7 +134,8 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   #placeAll(): Effects<Token> {
     const effects: LeaderEffect<Token>[] = [];
     for (const request of this.#requests.keys()) {
-      if (this.#atLeader === this.#requests.size || this.#atLeader >= limits.atLeaderMax) break;
+      const areAllAtLeader = this.#atLeader === this.#requests.size;
+      if (areAllAtLeader || this.#atLeader >= limits.atLeaderMax) break;
       effects.push(...this.#place(request));
     }
     return effects;
@@ -135,6 +146,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
     const replica = this.#leader;
     if (replica === undefined || this.#requests.get(request) === replica) return [];
     if (this.#atLeader >= limits.atLeaderMax) return [];
+
     this.#requests.set(request, replica);
     this.#atLeader += 1;
     return [{ type: 'send', request, replica }];
