@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '../../foundation/host/index.ts';
-import type { Event, Timeline } from './timeline.ts';
+import type { ScheduledEvent, Timeline } from './timeline.ts';
 import type { ProcessContext } from './world.ts';
 
 /** The correct wall-clock time at the start of every simulation: 2030-01-01. */
@@ -9,7 +9,7 @@ export const epochMs = Date.UTC(2030, 0, 1);
 const timerUsMin = 1;
 
 /**
- * The clocks of one machine: a monotonic one that runs at its own rate, and a wall clock set apart from it.
+ * The clocks of one machine: a monotonic clock that may drift, and a wall clock at an offset from it.
  */
 export class MachineClock {
   readonly #timeline: Timeline;
@@ -91,11 +91,13 @@ export class SimulatedClock implements Clock {
   setTimer(delayMs: number, fire: () => void): Timer {
     const timer = new SimulatedTimer();
     const nowMs = this.#machine.nowMs();
-    // `!(a > b)` also turns NaN into 0.
+    // This also turns NaN into 0.
     const waitMs = delayMs > 0 ? delayMs : 0;
+
     let dueMs = nowMs + waitMs;
     // The sum may be rounded down, but a program that subtracts must never see less than the full delay.
     while (dueMs - nowMs < waitMs) dueMs += dueMs * Number.EPSILON;
+
     if (dueMs < Number.POSITIVE_INFINITY) this.#arm(timer, dueMs, fire);
     return timer;
   }
@@ -104,11 +106,12 @@ export class SimulatedClock implements Clock {
     const { world, life, host } = this.#process;
     const delayUs = Math.max(timerUsMin, this.#machine.untilUs(dueMs));
     timer.event = world.timeline.at(life, delayUs, () => {
-      // The clock may have been slowed since.
+      // If the clock has been slowed since the timer was set, it is not due yet.
       if (this.#machine.untilUs(dueMs) > timerUsMin) {
         this.#arm(timer, dueMs, fire);
         return;
       }
+
       this.#machine.reach(dueMs);
       world.recorder.record(host, 'timer', '');
       fire();
@@ -117,7 +120,7 @@ export class SimulatedClock implements Clock {
 }
 
 class SimulatedTimer implements Timer {
-  event: Event | undefined;
+  event: ScheduledEvent | undefined;
 
   cancel(): void {
     this.event?.cancel();

@@ -3,12 +3,12 @@ import { assert, Prng } from '../../foundation/std/index.ts';
 import { MachineClock } from './clock.ts';
 import { type DiskImage, DiskMedium } from './disk/medium.ts';
 import type { PacketEndpoint } from './packets.ts';
-import { Process, type ReceiveMessage } from './process.ts';
+import { type ReceiveMessage, SimulatedProcess } from './process.ts';
 import type { ClockProfile } from './profile.ts';
-import { type Node, Stack } from './stream/stack.ts';
+import { type NetworkNode, TcpStack } from './stream/stack.ts';
 import { Lifetime } from './timeline.ts';
 import { seedFor } from './trace.ts';
-import type { World } from './world.ts';
+import type { SimulationState } from './world.ts';
 
 /** A host's entry point. It is called again, with a new `Host`, at every restart. */
 export type Program = (host: Host) => void;
@@ -28,33 +28,35 @@ export type DiskDamage =
 
 /**
  * A simulated machine with one process. It is also the `Host` of its current incarnation. It starts powered
- * on with an empty process, so tests can use its ports at once.
+ * on with an empty process, so tests can use its clock, network and disk at once.
  */
-export class SimulatedHost implements Host, Node {
+export class SimulatedHost implements Host, NetworkNode {
   readonly isSimulated = true;
   readonly name: string;
   readonly index: number;
-  readonly stack: Stack;
-  readonly #world: World;
+  readonly stack: TcpStack;
+  readonly #world: SimulationState;
   readonly #prng: Prng;
   readonly #medium = new DiskMedium();
   readonly #damages: DiskDamage[] = [];
   #recoveredUs = 0;
   readonly #machineClock: MachineClock;
   #system = new Lifetime();
-  #process: Process;
+  #process: SimulatedProcess;
   #program: Program | undefined;
   #incarnations = 0;
 
-  constructor(world: World, name: string, index: number, clockProfile: ClockProfile) {
+  constructor(world: SimulationState, name: string, index: number, clockProfile: ClockProfile) {
     this.#world = world;
     this.name = name;
     this.index = index;
     this.#prng = new Prng(seedFor(world.seed, `host ${name}`));
+
     this.#machineClock = new MachineClock(world.timeline, this.#prng.below(1_000_000));
     this.#machineClock.jump(this.#eitherWay(clockProfile.offsetMsMax));
     this.#machineClock.setRate(1 + this.#eitherWay(clockProfile.driftMax));
-    this.stack = new Stack(world.internet, this, this.#system);
+
+    this.stack = new TcpStack(world.internet, this, this.#system);
     this.#process = this.#newProcess();
   }
 
@@ -123,6 +125,7 @@ export class SimulatedHost implements Host, Node {
       this.#process.life.end();
       if (kind === 'process') this.stack.processEnded();
     }
+
     if (kind === 'power' && this.powered) {
       this.#system.end();
       this.stack.powerCut();
@@ -135,11 +138,13 @@ export class SimulatedHost implements Host, Node {
     assert(!this.up, 'only a host that is down is restarted');
     this.#world.recorder.record(this.name, 'restart', '');
     this.#recoveredUs = this.#world.timeline.nowUs;
+
     if (!this.powered) {
       this.#system = new Lifetime();
       this.stack.powerOn(this.#system);
       this.#machineClock.reboot(this.#prng.below(1_000_000));
     }
+
     this.#process = this.#newProcess();
     this.#program?.(this.#process);
   }
@@ -194,7 +199,7 @@ export class SimulatedHost implements Host, Node {
   }
 
   /**
-   * Puts an earlier copy in the place of its disk, or, without one, an empty disk. The power must be off.
+   * Replaces the host's disk with an earlier copy or, without one, with an empty disk. The power must be off.
    */
   replaceDisk(image?: DiskImage): void {
     assert(!this.powered, 'a disk is replaced while the power is off');
@@ -234,7 +239,7 @@ export class SimulatedHost implements Host, Node {
     return faults.paused() ? { delayMs: 0, drop: true } : faults.network(peer.name);
   }
 
-  get #present(): Process {
+  get #present(): SimulatedProcess {
     assert(this.up, `host ${this.name} is up when it is used`);
     return this.#process;
   }
@@ -243,9 +248,9 @@ export class SimulatedHost implements Host, Node {
     return this.#world.timeline.nowUs / 1000;
   }
 
-  #newProcess(): Process {
+  #newProcess(): SimulatedProcess {
     this.#incarnations++;
-    return new Process({
+    return new SimulatedProcess({
       world: this.#world,
       host: this.name,
       randomSeed: seedFor(this.#world.seed, `life ${this.#incarnations} of ${this.name}`),

@@ -17,14 +17,14 @@ interface Target {
   clog(from: string, to: string, durationMs: number): void;
 }
 
-/** Copies of disks are taken this often, to be put back after a power cut. */
+/** How often a disk is copied. The `restore` fault replaces a disk with such a copy after a power cut. */
 const imageEveryMs = 1000;
 
 /**
  * Injects faults into a simulation's hosts according to its schedule: each kind independently, at random
  * times. Only hosts with a program are crashed, paused or damaged; any link may fail.
  */
-export class Injector {
+export class FaultInjector {
   readonly #simulation: Target;
   readonly #schedule: FaultSchedule;
   readonly #prng: Prng;
@@ -76,6 +76,7 @@ export class Injector {
   #partition(): void {
     const names = this.#shuffled(this.#simulation.hosts.map((host) => host.name));
     if (names.length < 2) return;
+
     const size = 1 + this.#prng.below(names.length - 1);
     const oneWay = this.#prng.chance(this.#schedule.asymmetricChance);
     const partition = this.#simulation.partition(names.slice(0, size), names.slice(size), { oneWay });
@@ -93,9 +94,11 @@ export class Injector {
     const down = programs.filter((host) => !host.up).length;
     const host = this.#pick(programs.filter((each) => each.up));
     if (host === undefined || down >= this.#schedule.downHostsMax) return;
+
     const power = this.#prng.chance(this.#schedule.powerChance);
     host.crash(power ? 'power' : 'process');
     if (power) this.#replaceDisk(host);
+
     this.#after(this.#upTo(this.#schedule.downMsMax), () => {
       if (!host.up) host.restart();
     });
@@ -107,6 +110,7 @@ export class Injector {
     const image = this.#images.get(host.name);
     if (!wipe && (!restore || image === undefined)) return;
     if (!this.#mayDamage(host)) return;
+
     host.replaceDisk(wipe ? undefined : image);
     this.#damaged.add(host.name);
   }

@@ -3,9 +3,9 @@ export const limits = {
   hostsMax: 4096,
   /** Trace lines kept for a failing run. */
   transcriptLinesMax: 500,
-  /** Characters of a message that a trace line shows; the hash takes all of them. */
+  /** The characters of a message that a trace line shows. The trace hash covers the whole message. */
   detailsCharactersMax: 160,
-  /** Cancelled events may stay in the queue up to this many, or up to as many as there are live ones. */
+  /** Cancelled events are purged from the queue once they exceed this number and outnumber the live ones. */
   cancelledKeptMax: 4096,
   /** Maximum events at one instant of virtual time. More indicate a busy loop. */
   eventsPerMomentMax: 1_000_000,
@@ -18,13 +18,13 @@ export const limits = {
   retransmitMsMax: 2000,
   /** A connection fails after waiting this long for a response without receiving anything. */
   silenceMsMax: 10_000,
-  /** A closed connection goes on acknowledging its peer's end for this long. */
+  /** A closed connection keeps acknowledging its peer's retransmissions for this long, as in TIME_WAIT. */
   lingerMs: 30_000,
   /** The unit that a disk nearly always writes atomically. */
   sectorBytes: 512,
   /** Disk space is allocated in blocks of this size. */
   blockBytes: 4096,
-  /** Virtual time of a scenario's two phases, unless it says otherwise. */
+  /** The default durations of a scenario's safety phase and convergence phase, in virtual time. */
   safetyMs: 30_000,
   convergenceMs: 60_000,
 } as const;

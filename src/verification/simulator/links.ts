@@ -1,9 +1,9 @@
 /** One direction between two hosts. The reverse direction is a separate link. */
-export interface Link {
+export interface LinkState {
   /** The number of partitions that cut the link, since they may overlap. */
   cuts: number;
   cloggedUntilUs: number;
-  /** Packets that keep their order do not arrive before this. */
+  /** The arrival time of the last in-order packet. Later packets arrive no earlier, unless reordered. */
   lastArrivalUs: number;
 }
 
@@ -13,11 +13,11 @@ export interface Partition {
 }
 
 /** The state of every link, by the hosts' numbers. */
-export class Links {
-  readonly #links: (Link | undefined)[][] = [];
+export class LinkTable {
+  readonly #links: (LinkState | undefined)[][] = [];
   readonly #partitions = new Set<Partition>();
 
-  link(from: number, to: number): Link {
+  link(from: number, to: number): LinkState {
     let row = this.#links[from];
     if (row === undefined) {
       row = [];

@@ -1,14 +1,14 @@
 import type { Prng } from '../../foundation/std/index.ts';
-import type { Links } from './links.ts';
+import type { LinkTable } from './links.ts';
 import type { NetworkProfile } from './profile.ts';
 import type { Lifetime, Timeline } from './timeline.ts';
-import type { Recorder } from './trace.ts';
+import type { TraceRecorder } from './trace.ts';
 
-/** Where packets start and arrive. */
+/** A host as the sender or receiver of packets. */
 export interface PacketEndpoint {
   readonly index: number;
   readonly name: string;
-  /** The effect of injected drill faults on packets between this host and `peer`. */
+  /** The delay or loss that faults injected through `host.faults` cause between this host and `peer`. */
   disturbance(peer: PacketEndpoint): { readonly delayMs: number; readonly drop: boolean } | undefined;
 }
 
@@ -19,20 +19,20 @@ const loopbackUs = 20;
  * Carries the packets of both datagrams and byte streams. They have a seeded latency, may be lost, duplicated
  * or reordered, wait at a clogged link and are dropped at a cut one.
  */
-export class Packets {
+export class PacketNetwork {
   profile: NetworkProfile;
   readonly #timeline: Timeline;
   readonly #world: Lifetime;
   readonly #prng: Prng;
-  readonly #links: Links;
-  readonly #recorder: Recorder;
+  readonly #links: LinkTable;
+  readonly #recorder: TraceRecorder;
 
   constructor(options: {
     readonly timeline: Timeline;
     readonly world: Lifetime;
     readonly prng: Prng;
-    readonly links: Links;
-    readonly recorder: Recorder;
+    readonly links: LinkTable;
+    readonly recorder: TraceRecorder;
     readonly profile: NetworkProfile;
   }) {
     this.#timeline = options.timeline;
@@ -50,9 +50,11 @@ export class Packets {
       this.#arriveAfter(loopbackUs, to, what, arrive);
       return;
     }
+
     const extraUs = this.#disturbedUs(from, to);
     const link = this.#links.link(from.index, to.index);
     const profile = this.profile;
+
     if (link.cuts > 0 || extraUs === undefined) {
       this.#recorder.record(from.name, 'cut', what);
       return;
@@ -61,6 +63,7 @@ export class Packets {
       this.#recorder.record(from.name, 'lost', what);
       return;
     }
+
     this.#recorder.record(from.name, 'send', what);
     const nowUs = this.#timeline.nowUs;
     let arrivalUs = Math.max(nowUs, link.cloggedUntilUs) + this.#latencyUs() + extraUs;
@@ -70,6 +73,7 @@ export class Packets {
       arrivalUs = Math.max(arrivalUs, link.lastArrivalUs);
       link.lastArrivalUs = arrivalUs;
     }
+
     this.#arriveAfter(arrivalUs - nowUs, to, what, arrive);
     if (this.#happens(profile.duplicateChance)) {
       this.#arriveAfter(arrivalUs - nowUs + this.#extraDelayUs(), to, what, arrive);

@@ -8,19 +8,19 @@ import {
 } from '../../foundation/host/index.ts';
 import { Prng } from '../../foundation/std/index.ts';
 import { type MachineClock, SimulatedClock } from './clock.ts';
-import { DiskActions } from './disk/actions.ts';
+import { DiskOperations } from './disk/actions.ts';
 import { SimulatedDisk } from './disk/disk.ts';
 import type { DiskMedium } from './disk/medium.ts';
 import { SimulatedNetwork } from './stream/network.ts';
-import type { Stack } from './stream/stack.ts';
+import type { TcpStack } from './stream/stack.ts';
 import { Lifetime } from './timeline.ts';
-import type { ProcessContext, World } from './world.ts';
+import type { ProcessContext, SimulationState } from './world.ts';
 
 /** A message from another host, as it was sent: the receiver must not change it. */
 export type ReceiveMessage = (message: unknown, from: string) => void;
 
 /** One incarnation of a process on a simulated machine. When it ends, all its resources become inert. */
-export class Process implements Host {
+export class SimulatedProcess implements Host {
   readonly isSimulated = true;
   readonly life = new Lifetime();
   readonly clock: Clock;
@@ -29,14 +29,14 @@ export class Process implements Host {
   readonly disk: Disk;
   readonly faults = new Faults({ allowed: true });
   receiveMessage: ReceiveMessage | undefined;
-  readonly #world: World;
+  readonly #world: SimulationState;
 
   constructor(options: {
-    readonly world: World;
+    readonly world: SimulationState;
     readonly host: string;
     readonly randomSeed: number;
     readonly machineClock: MachineClock;
-    readonly stack: Stack;
+    readonly stack: TcpStack;
     readonly medium: DiskMedium;
     readonly system: Lifetime;
   }) {
@@ -47,7 +47,7 @@ export class Process implements Host {
     this.clock = new SimulatedClock(context, options.machineClock);
     this.random = new Prng(options.randomSeed);
     this.network = new SimulatedNetwork(context, stack);
-    this.disk = new SimulatedDisk(new DiskActions(context, medium, system));
+    this.disk = new SimulatedDisk(new DiskOperations(context, medium, system));
   }
 
   /** Runs a callback as its own event: now or, if the process is paused, when it resumes. */

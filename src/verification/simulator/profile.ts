@@ -31,7 +31,8 @@ export interface DiskProfile {
   /** The chance that a write fails, in which case any part of it may have been written. */
   readonly writeFailureChance: number;
   /**
-   * A failed sync may have dropped what it should have made durable: a later one does not bring it back.
+   * The chance that a sync fails. It may then drop the data that it should have made durable, and a later
+   * sync does not bring that back.
    */
   readonly syncFailureChance: number;
   /** The capacity of the disk, in whole blocks; 0 is unlimited. */
@@ -40,7 +41,7 @@ export interface DiskProfile {
   readonly copiesOnWrite: boolean;
 }
 
-/** Drawn once for each machine. */
+/** The errors of clocks. Each machine draws its own offset and drift once, within these bounds. */
 export interface ClockProfile {
   /** The maximum initial offset of a wall clock, in either direction. */
   readonly offsetMsMax: number;
@@ -69,7 +70,7 @@ export interface FaultSchedule {
   readonly diskFullMsMax: number;
   /** The mean time between corruptions of a file's sector. */
   readonly corruptEveryMs: number;
-  /** Hosts that corruption, wipe and restore may strike in one run, all together. */
+  /** The most hosts whose disks may be corrupted, wiped or restored in one run. */
   readonly damagedHostsMax: number;
   /** The chance that a power cut replaces the disk with an empty one. */
   readonly wipeChance: number;

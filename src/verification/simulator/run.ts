@@ -60,6 +60,7 @@ export function runScenario(scenario: Scenario, seed: number, options: RunOption
     profile: chooseFaults(new Prng(seedFor(seed, 'profile'))),
     transcriptLines: options.transcriptLines ?? 60,
   });
+
   let message: string | undefined;
   let error: unknown;
   try {
@@ -68,6 +69,7 @@ export function runScenario(scenario: Scenario, seed: number, options: RunOption
     error = thrown;
     message = thrown instanceof Broken ? thrown.message : String(thrown);
   }
+
   const figures: RunFigures = {
     scenario: scenario.name,
     seed,
@@ -76,6 +78,7 @@ export function runScenario(scenario: Scenario, seed: number, options: RunOption
     virtualMs: simulation.nowMs,
   };
   if (message === undefined) return { ok: true, ...figures };
+
   const replay = replayCommand(scenario, seed);
   return { ok: false, ...figures, message, error, replay, transcript: simulation.transcript() };
 }
@@ -86,6 +89,7 @@ export function runSeeds(scenario: Scenario, options: SeedsOptions): SeedsResult
   const firstSeed = options.firstSeed ?? 1;
   let runs = 0;
   let events = 0;
+
   for (let seed = firstSeed; seed < firstSeed + options.seeds; seed++) {
     let result = runScenario(scenario, seed, options);
     if (options.twice === true) result = compared(result, runScenario(scenario, seed, options), scenario);
@@ -126,17 +130,21 @@ function play(scenario: Scenario, simulation: Simulation): string | undefined {
       if (broken !== undefined) throw new Broken(broken);
     });
   }
+
   simulation.startFaults();
   simulation.runFor(scenario.safetyMs ?? limits.safetyMs);
+
   subject.stopLoad?.();
   simulation.heal();
   const convergenceMs = scenario.convergenceMs ?? limits.convergenceMs;
+
   let lacking = subject.unsettled();
   const settled = simulation.runUntil(() => {
     lacking = subject.unsettled();
     return lacking === undefined;
   }, convergenceMs);
   if (!settled) return `Not converged ${convergenceMs / 1000} s after everything healed: ${lacking}`;
+
   return subject.verdict?.();
 }
 

@@ -2,14 +2,14 @@ import type { Timer } from '../../foundation/host/index.ts';
 import { assert, must, Prng } from '../../foundation/std/index.ts';
 import { describeMessage } from './describe.ts';
 import { SimulatedHost } from './host.ts';
-import { Injector } from './injector.ts';
+import { FaultInjector } from './injector.ts';
 import { limits } from './limits.ts';
-import { Links, type Partition } from './links.ts';
-import { Packets } from './packets.ts';
+import { LinkTable, type Partition } from './links.ts';
+import { PacketNetwork } from './packets.ts';
 import { calm, type FaultProfile } from './profile.ts';
 import { Lifetime, Timeline } from './timeline.ts';
-import { type Recorder, seedFor, Trace } from './trace.ts';
-import type { World } from './world.ts';
+import { seedFor, Trace, type TraceRecorder } from './trace.ts';
+import type { SimulationState } from './world.ts';
 
 export interface SimulationOptions {
   /** A whole number in [0, 2^32). The same seed and the same programs give the same trace. */
@@ -24,8 +24,7 @@ export interface SimulationOptions {
 
 /**
  * A single-threaded simulation of hosts, their network and their disks. Virtual time advances as fast as
- * events can be processed. Nothing happens outside `step` and the calls that contain it, and nothing is
- * asynchronous to them.
+ * events can be processed. Events run synchronously, and only inside `step` or the methods that call it.
  */
 export class Simulation {
   readonly seed: number;
@@ -34,11 +33,11 @@ export class Simulation {
   readonly #timeline = new Timeline();
   readonly #lifetime = new Lifetime();
   readonly #trace: Trace;
-  readonly #links = new Links();
-  readonly #packets: Packets;
+  readonly #links = new LinkTable();
+  readonly #packets: PacketNetwork;
   readonly #hosts = new Map<string, SimulatedHost>();
-  readonly #world: World;
-  readonly #injector: Injector;
+  readonly #world: SimulationState;
+  readonly #injector: FaultInjector;
   readonly #checks: (() => void)[] = [];
   #profile: FaultProfile;
   #connections = 0;
@@ -50,10 +49,11 @@ export class Simulation {
     this.prng = new Prng(seedFor(seed, 'scenario'));
     this.#profile = profile;
     this.#trace = new Trace(Math.min(options.transcriptLines ?? 0, limits.transcriptLinesMax));
-    const recorder: Recorder = {
+
+    const recorder: TraceRecorder = {
       record: (host, kind, details) => this.#trace.record(this.#timeline.nowUs, host, kind, details),
     };
-    this.#packets = new Packets({
+    this.#packets = new PacketNetwork({
       timeline: this.#timeline,
       world: this.#lifetime,
       prng: new Prng(seedFor(seed, 'packets')),
@@ -61,6 +61,7 @@ export class Simulation {
       recorder,
       profile: profile.network,
     });
+
     const find = (name: string): SimulatedHost | undefined => this.#hosts.get(name);
     this.#world = {
       seed,
@@ -78,20 +79,21 @@ export class Simulation {
       hosts: find,
       describe: options.describe ?? describeMessage,
     };
-    this.#injector = new Injector(this, profile.schedule, new Prng(seedFor(seed, 'faults')));
+
+    this.#injector = new FaultInjector(this, profile.schedule, new Prng(seedFor(seed, 'faults')));
   }
 
-  /** True milliseconds since the start. Hosts' own clocks may differ from it. */
+  /** Virtual milliseconds since the start. The hosts' own clocks may differ from it. */
   get nowMs(): number {
     return this.#timeline.nowUs / 1000;
   }
 
-  /** Events that have happened. */
+  /** The number of events that have run. */
   get events(): number {
     return this.#events;
   }
 
-  /** Trace lines recorded. */
+  /** The number of trace lines recorded. */
   get recorded(): number {
     return this.#trace.count;
   }
@@ -104,10 +106,11 @@ export class Simulation {
     return [...this.#hosts.values()];
   }
 
-  /** The host of that name, made at the first call. The name is its address on the network. */
+  /** Returns the host with this name, which is created on first use. The name is its network address. */
   host(name: string): SimulatedHost {
     const known = this.#hosts.get(name);
     if (known !== undefined) return known;
+
     assert(this.#hosts.size < limits.hostsMax, `a simulation has at most ${limits.hostsMax} hosts`);
     const host = new SimulatedHost(this.#world, name, this.#hosts.size, this.#profile.clock);
     this.#hosts.set(name, host);
@@ -119,7 +122,7 @@ export class Simulation {
     this.#known(from).send(to, message);
   }
 
-  /** Takes the datagrams sent to a host, until it crashes. */
+  /** Receives the datagrams sent to a host, until it crashes. */
   onMessage(host: string, receive: (message: unknown, from: string) => void): void {
     this.host(host).onMessage(receive);
   }
@@ -172,9 +175,11 @@ export class Simulation {
     options: { readonly oneWay?: boolean } = {},
   ): Partition {
     const ends = [this.#indexes(from), this.#indexes(to)] as const;
+
     this.note('', 'partition', `${from.join(',')} ${options.oneWay ? '->' : '<->'} ${to.join(',')}`);
     const ways = [this.#links.cut(ends[0], ends[1])];
     if (options.oneWay !== true) ways.push(this.#links.cut(ends[1], ends[0]));
+
     return {
       mend: () => {
         for (const way of ways) way.mend();
@@ -206,6 +211,7 @@ export class Simulation {
     this.note('', 'heal');
     this.#injector.stop();
     this.#links.heal();
+
     const network = { ...this.#profile.network, lossChance: 0, duplicateChance: 0, reorderChance: 0 };
     this.#packets.profile = network;
     const disk = {
@@ -215,6 +221,7 @@ export class Simulation {
       syncFailureChance: 0,
     };
     this.#profile = { ...this.#profile, network, disk };
+
     for (const host of this.#hosts.values()) {
       host.setDiskFull(false);
       host.resume();

@@ -28,7 +28,7 @@ export type FaultKind = (typeof faultKinds)[number];
 
 export interface SwarmOptions {
   /**
-   * The kinds that may be chosen; all by default. What a scenario cannot promise to survive is left out.
+   * The kinds of fault that may be chosen; all by default. Leave out those that the system need not survive.
    */
   readonly kinds?: readonly FaultKind[] | undefined;
   /** Hosts that may be down at once; 1 by default. */
@@ -49,9 +49,11 @@ export function swarm(prng: Prng, options: SwarmOptions = {}): FaultProfile {
     const drawn = least + (most - least) * prng.fraction();
     return chosen.has(kind) ? drawn : 0;
   };
+
   const latencyMsMin = [0.05, 0.5, 5][prng.below(3)] ?? 0.5;
   const powerChance = pick('power-cut', 0.2, 1);
   const crashEveryMs = pick('crash', 1000, 15_000);
+
   const profile: FaultProfile = {
     network: {
       ...calm.network,
@@ -83,7 +85,7 @@ export function swarm(prng: Prng, options: SwarmOptions = {}): FaultProfile {
       asymmetricChance: prng.fraction(),
       clogEveryMs: pick('clog', 500, 10_000),
       clogMsMax: 3000,
-      // Without `crash` a power cut is the only way to go down.
+      // If power cuts are chosen but `crash` is not, hosts still go down, and always by a power cut.
       crashEveryMs: crashEveryMs === 0 && powerChance > 0 ? 5000 : crashEveryMs,
       powerChance: crashEveryMs === 0 && powerChance > 0 ? 1 : powerChance,
       downMsMax: [200, 2000, 10_000][prng.below(3)] ?? 2000,
@@ -100,6 +102,7 @@ export function swarm(prng: Prng, options: SwarmOptions = {}): FaultProfile {
       restoreChance: pick('restore', 0.1, 0.5),
     },
   };
-  // This is not a fault by itself: it matters only when a disk is full.
+
+  // Copy-on-write is not a fault by itself: it matters only when a disk is full.
   return { ...profile, disk: { ...profile.disk, copiesOnWrite: prng.chance(0.3) } };
 }

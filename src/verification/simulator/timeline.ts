@@ -8,7 +8,7 @@ import { limits } from './limits.ts';
 export class Lifetime {
   #alive = true;
   #paused = false;
-  #held: Event[] = [];
+  #held: ScheduledEvent[] = [];
 
   get alive(): boolean {
     return this.#alive;
@@ -27,12 +27,12 @@ export class Lifetime {
     this.#paused = true;
   }
 
-  hold(event: Event): void {
+  hold(event: ScheduledEvent): void {
     this.#held.push(event);
   }
 
   /** Ends the pause, and returns the events that were held during it. */
-  resume(): readonly Event[] {
+  resume(): readonly ScheduledEvent[] {
     const held = this.#held;
     this.#paused = false;
     this.#held = [];
@@ -41,7 +41,7 @@ export class Lifetime {
 }
 
 /** A scheduled event. */
-export class Event {
+export class ScheduledEvent {
   timeUs: number;
   readonly sequence: number;
   readonly life: Lifetime;
@@ -79,9 +79,9 @@ export class Event {
  * adds up exactly; it stands still while an event runs.
  */
 export class Timeline {
-  #queue = new Heap<Event>(isBefore);
+  #queue = new Heap<ScheduledEvent>(isBefore);
   /** Events created for the current instant. They follow the queued ones of that instant, and cost O(1). */
-  #now: Event[] = [];
+  #now: ScheduledEvent[] = [];
   #nowTaken = 0;
   #nowUs = 0;
   #sequence = 0;
@@ -92,8 +92,8 @@ export class Timeline {
     return this.#nowUs;
   }
 
-  at(life: Lifetime, delayUs: number, run: () => void): Event {
-    const event = new Event(this.#nowUs + delayUs, this.#sequence++, life, run, this.#onCancel);
+  at(life: Lifetime, delayUs: number, run: () => void): ScheduledEvent {
+    const event = new ScheduledEvent(this.#nowUs + delayUs, this.#sequence++, life, run, this.#onCancel);
     if (delayUs <= 0) this.#now.push(event);
     else this.#queue.push(event);
     return event;
@@ -117,11 +117,13 @@ export class Timeline {
         if (Number.isFinite(limitUs) && limitUs > this.#nowUs) this.#enter(limitUs);
         return false;
       }
+
       if (!event.pending || !event.life.alive) continue;
       if (event.life.paused) {
         event.life.hold(event);
         continue;
       }
+
       if (event.timeUs > this.#nowUs) this.#enter(event.timeUs);
       this.#momentEvents++;
       assert(this.#momentEvents <= limits.eventsPerMomentMax, 'virtual time goes on: no program spins');
@@ -135,7 +137,7 @@ export class Timeline {
     this.#momentEvents = 0;
   }
 
-  #take(limitUs: number): Event | undefined {
+  #take(limitUs: number): ScheduledEvent | undefined {
     const top = this.#queue.peek();
     if (this.#nowTaken < this.#now.length && (top === undefined || top.timeUs > this.#nowUs)) {
       const event = this.#now[this.#nowTaken++];
@@ -145,6 +147,7 @@ export class Timeline {
       }
       return event;
     }
+
     if (top === undefined || top.timeUs > limitUs) return undefined;
     if (!top.pending) this.#cancelled--;
     return this.#queue.pop();
@@ -159,6 +162,6 @@ export class Timeline {
   };
 }
 
-function isBefore(left: Event, right: Event): boolean {
+function isBefore(left: ScheduledEvent, right: ScheduledEvent): boolean {
   return left.timeUs < right.timeUs || (left.timeUs === right.timeUs && left.sequence < right.sequence);
 }

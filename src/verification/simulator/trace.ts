@@ -1,7 +1,8 @@
 import { limits } from './limits.ts';
 
 /**
- * FNV-1a (Fowler, Noll, Vo) with 64 bits, folding words instead of bytes. Two halves: BigInt is too slow.
+ * 64-bit FNV-1a (Fowler, Noll, Vo) over words instead of bytes. It keeps two 32-bit halves, because BigInt is
+ * too slow.
  */
 export class TraceHash {
   #high = 0xcbf29ce4;
@@ -56,7 +57,7 @@ export function seedFor(seed: number, purpose: string): number {
 }
 
 /** Records a host's events at the current virtual time. */
-export interface Recorder {
+export interface TraceRecorder {
   /** `host` is empty for the world itself. */
   record(host: string, kind: string, details: string): void;
 }

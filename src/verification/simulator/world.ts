@@ -2,10 +2,10 @@ import type { Faults } from '../../foundation/host/index.ts';
 import type { Prng } from '../../foundation/std/index.ts';
 import type { PacketEndpoint } from './packets.ts';
 import type { DiskProfile } from './profile.ts';
-import type { Internet } from './stream/stack.ts';
+import type { NetworkFabric } from './stream/stack.ts';
 import type { PostEvent } from './stream/wire.ts';
 import type { Lifetime, Timeline } from './timeline.ts';
-import type { Recorder } from './trace.ts';
+import type { TraceRecorder } from './trace.ts';
 
 /** A host as the destination of messages. */
 interface Receiver extends PacketEndpoint {
@@ -13,11 +13,11 @@ interface Receiver extends PacketEndpoint {
 }
 
 /** State shared by all hosts of a simulation. */
-export interface World {
+export interface SimulationState {
   readonly seed: number;
   readonly timeline: Timeline;
-  readonly recorder: Recorder;
-  readonly internet: Internet;
+  readonly recorder: TraceRecorder;
+  readonly internet: NetworkFabric;
   readonly diskPrng: Prng;
   readonly diskProfile: () => DiskProfile;
   readonly hosts: (name: string) => Receiver | undefined;
@@ -26,7 +26,7 @@ export interface World {
 
 /** State shared by the clock, the network and the disk of one process. */
 export interface ProcessContext {
-  readonly world: World;
+  readonly world: SimulationState;
   readonly host: string;
   readonly life: Lifetime;
   readonly post: PostEvent;

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
 import { settleAbsentReads } from './absent.ts';
-import { Clocks } from './clocks.ts';
+import { VectorClocks } from './clocks.ts';
 import type { CausalHistory } from './history.ts';
 import { none } from './ints.ts';
-import { Layout } from './layout.ts';
+import { HistoryLayout } from './layout.ts';
 import { readsFrom } from './reads-from.ts';
 import { unreportedDelete } from './testing/decoded.ts';
 import { ModelStore } from './testing/model-store.ts';
@@ -18,10 +18,10 @@ it('infers the same deletes for absent reads as the reference definition', () =>
   const counts = { changed: 0, wrong: 0 };
   for (let seed = 0; seed < seeds; seed++) {
     const history = deletingHistory(seed);
-    const layout = new Layout(history);
+    const layout = new HistoryLayout(history);
     const { source } = readsFrom(layout);
     const before = [...source];
-    const settled = settleAbsentReads(layout, source, new Clocks(layout), acknowledgedWrites(layout));
+    const settled = settleAbsentReads(layout, source, new VectorClocks(layout), acknowledgedWrites(layout));
     const expected = resolveReadSources(history);
     expect(settled.type === 'settled', `deletingHistory(${seed})`).toBe(expected !== undefined);
     const saw = [...source].map((write) => (write === none ? unreportedDelete : write));

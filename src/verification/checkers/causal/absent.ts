@@ -1,11 +1,11 @@
-import type { Clocks } from './clocks.ts';
-import { at, Ints, none } from './ints.ts';
-import type { Layout } from './layout.ts';
+import type { VectorClocks } from './clocks.ts';
+import { at, IntList, none } from './ints.ts';
+import type { HistoryLayout } from './layout.ts';
 import { limits } from './limits.ts';
-import { code, isUnknown } from './operation.ts';
+import { code, hasUnknownOutcome } from './operation.ts';
 import type { VisibleWrites } from './visible.ts';
-import { walk } from './walk.ts';
-import { type Deletes, deletesOf, unknownWrites } from './writes.ts';
+import { forEachReadGroup } from './walk.ts';
+import { type DeleteIndex, deletesOf, unknownWrites } from './writes.ts';
 
 export type EmptyReadResolution =
   /** `unsettled` are the empty reads that more than one delete could explain. */
@@ -33,8 +33,8 @@ export interface UnexplainedEmptyRead {
  *   have seen the initial state adds nothing. If several deletes are possible, inference.ts uses only the
  *   fact that the read saw one of them.
  *
- * A read with two candidates outside its past keeps them until one turns out to come after it, or enters its
- * past. Checking these two first saves most of the work of all rounds but the first.
+ * Two candidates that are concurrent with a read stay possible until one turns out to come after the read, or
+ * enters its past. Rechecking just those two saves most of the work in every round after the first.
  *
  * The check is sound, because nothing is concluded from one of several candidates. It is not complete: trying
  * all combinations of the unsettled reads would take exponential time.
@@ -42,17 +42,19 @@ export interface UnexplainedEmptyRead {
  * It computes the clocks, and records in `source` each delete that a read must have seen.
  */
 export function settleAbsentReads(
-  layout: Layout,
+  layout: HistoryLayout,
   source: Int32Array,
-  clocks: Clocks,
+  clocks: VectorClocks,
   acknowledged: VisibleWrites,
 ): EmptyReadResolution {
   const nothing = (): Int32Array => new Int32Array(layout.count).fill(none);
   const possible = [nothing(), nothing()] as const;
   const setting = { layout, source, clocks, acknowledged, deletes: deletesOf(layout), possible };
   let open = layout.filter((read) => at(layout.code, read) === code.absent);
+
   for (let roundsLeft = limits.absentRoundsMax; clocks.sweep(source); roundsLeft--) {
     open = open.filter((read) => at(source, read) === none);
+
     const round = new Round(setting);
     round.run(open, roundsLeft > 1);
     if (round.inexplicable.length > 0) return { type: 'inexplicable', reads: round.inexplicable };
@@ -63,11 +65,11 @@ export function settleAbsentReads(
 
 /** The input shared by all rounds. */
 interface Setting {
-  readonly layout: Layout;
+  readonly layout: HistoryLayout;
   readonly source: Int32Array;
-  readonly clocks: Clocks;
+  readonly clocks: VectorClocks;
   readonly acknowledged: VisibleWrites;
-  readonly deletes: Deletes;
+  readonly deletes: DeleteIndex;
   /** For each read, two deletes that were candidates when it was last examined, or `none`. */
   readonly possible: readonly [Int32Array, Int32Array];
 }
@@ -75,15 +77,15 @@ interface Setting {
 /** One pass over all reads that found nothing. */
 class Round {
   readonly #setting: Setting;
-  readonly #layout: Layout;
-  readonly #clocks: Clocks;
+  readonly #layout: HistoryLayout;
+  readonly #clocks: VectorClocks;
   readonly #unknown: VisibleWrites;
   /** Whether this round inferred a delete that the clocks do not reflect yet. */
   isNew = false;
   /** The reads without a possible source, limited to as many as an explanation examines. */
   readonly inexplicable: UnexplainedEmptyRead[] = [];
   /** The reads that saw one of several deletes. */
-  readonly unsettled = new Ints();
+  readonly unsettled = new IntList();
 
   constructor(setting: Setting) {
     this.#setting = setting;
@@ -96,8 +98,11 @@ class Round {
   run(reads: Int32Array, mayBeNew: boolean): void {
     const { acknowledged, deletes } = this.#setting;
     const others = reads.filter((read) => !this.#isAsBefore(read));
-    for (const read of reads) if (this.#isAsBefore(read)) this.unsettled.push(read);
-    walk(this.#layout, others, (key, group) => {
+    for (const read of reads) {
+      if (this.#isAsBefore(read)) this.unsettled.push(read);
+    }
+
+    forEachReadGroup(this.#layout, others, (key, group) => {
       for (const visible of [acknowledged, this.#unknown, deletes.acknowledged]) visible.enter(key);
       for (const read of group) {
         if (this.inexplicable.length < limits.cyclesMax) this.#examine(read, mayBeNew);
@@ -110,15 +115,18 @@ class Round {
     const acknowledged = this.#last(this.#setting.acknowledged, read);
     const unknown = this.#last(this.#unknown, read);
     if (acknowledged.length + unknown.length === 0) return;
+
     const [only, another] = this.#possible(read, acknowledged);
     if (only === undefined) {
       const values = acknowledged.filter((write) => !this.#isOverwritten(write, acknowledged));
       this.inexplicable.push({ read, values: [...values, ...unknown] });
       return;
     }
+
     // If the delete already happens before the read, adding it changes no vector clock.
     const isNew = another === undefined && !this.#clocks.hasPastOf(read, only);
-    if (another !== undefined || (isNew && !mayBeNew)) {
+    const staysUnsettled = another !== undefined || (isNew && !mayBeNew);
+    if (staysUnsettled) {
       this.unsettled.push(read);
       possible[0][read] = only;
       possible[1][read] = another ?? none;
@@ -153,9 +161,11 @@ class Round {
         found.push(write);
       }
     }
+
     for (const write of this.#setting.deletes.unknown.get(key) ?? []) {
       if (found.length < 2 && !this.#isAfter(write, read)) found.push(write);
     }
+
     for (const write of past) {
       const isDelete = at(this.#layout.code, write) === code.delete;
       if (found.length < 2 && isDelete && !this.#isOverwritten(write, past)) found.push(write);
@@ -172,7 +182,7 @@ class Round {
   /** Whether a delete is concurrent with the read, which always makes it a possible source. */
   #isOutside(write: number, read: number): boolean {
     if (write === none || this.#isAfter(write, read)) return false;
-    return isUnknown(at(this.#layout.code, write)) || !this.#clocks.isInPast(write, read);
+    return hasUnknownOutcome(at(this.#layout.code, write)) || !this.#clocks.isInPast(write, read);
   }
 
   #isOverwritten(write: number, past: readonly number[]): boolean {

@@ -1,17 +1,17 @@
 import { must } from '../../../foundation/std/index.ts';
 import { settleAbsentReads } from './absent.ts';
-import { Clocks } from './clocks.ts';
+import { VectorClocks } from './clocks.ts';
 import { findWriteConflict } from './conflict.ts';
 import { findCycle } from './cycle.ts';
-import { type Evidence, lost, shortestCausalCycle } from './evidence.ts';
-import { Explanation } from './explanation.ts';
+import { lostValueEvidence, shortestCausalCycle, type ViolationEvidence } from './evidence.ts';
+import { ViolationExplainer } from './explanation.ts';
 import { findDivergence } from './finals.ts';
-import { Graph } from './graph.ts';
+import { OrderGraph } from './graph.ts';
 import type { CausalHistory } from './history.ts';
 import { inferOrders } from './inference.ts';
 import { at, none } from './ints.ts';
-import { kindOf, type ViolationKind, violationDescriptions } from './kind.ts';
-import { Layout } from './layout.ts';
+import { type ViolationKind, violationDescriptions, violationKindOf } from './kind.ts';
+import { HistoryLayout } from './layout.ts';
 import { findStaleRead } from './overwritten.ts';
 import { readsFrom } from './reads-from.ts';
 import { acknowledgedWrites } from './writes.ts';
@@ -35,41 +35,44 @@ export interface CausalViolation {
  * limits.ts.
  */
 export function checkCausal(history: CausalHistory): CausalVerdict {
-  const layout = new Layout(history);
+  const layout = new HistoryLayout(history);
   const { source, bad } = readsFrom(layout);
-  const graph = new Graph(layout, source);
+  const graph = new OrderGraph(layout, source);
   if (bad !== undefined) return violated(graph, bad);
+
   const diverged = findDivergence(layout);
   if (diverged !== undefined) return violated(graph, diverged);
 
-  const clocks = new Clocks(layout);
+  const clocks = new VectorClocks(layout);
   const acknowledged = acknowledgedWrites(layout);
   const settled = settleAbsentReads(layout, source, clocks, acknowledged);
   if (settled.type === 'cyclic')
     return violated(graph, shortestCausalCycle(graph, readsLeft(graph, clocks.next)));
-  if (settled.type === 'inexplicable') return violated(graph, lost(graph, settled.reads));
+  if (settled.type === 'inexplicable') return violated(graph, lostValueEvidence(graph, settled.reads));
 
   const { unsettled } = settled;
   for (const [index, read] of unsettled.entries()) source[read] = layout.count + index;
   const inferred = inferOrders(layout, source, clocks, acknowledged, unsettled);
-  const saturated = new Graph(layout, source, unsettled, inferred);
+  const saturated = new OrderGraph(layout, source, unsettled, inferred);
   const cycle = findCycle(saturated);
   if (cycle === undefined) return { ok: true };
+
   const evidence =
     findStaleRead(saturated, inferred, clocks) ?? findWriteConflict(saturated, inferred, cycle);
   return violated(saturated, must(evidence, 'the evidence of a cycle'));
 }
 
-function violated(graph: Graph, evidence: Evidence): CausalVerdict {
-  const kind = kindOf(graph, evidence);
-  const lines = [`${kind}: ${violationDescriptions[kind]}`, ...new Explanation(graph).of(evidence)];
+function violated(graph: OrderGraph, evidence: ViolationEvidence): CausalVerdict {
+  const kind = violationKindOf(graph, evidence);
+  const lines = [`${kind}: ${violationDescriptions[kind]}`, ...new ViolationExplainer(graph).of(evidence)];
   return { ok: false, violation: { kind, lines } };
 }
 
 /**
- * Yields the reads that the clock computation did not reach, those it blocked on first. Some are on a cycle.
+ * Yields the reads that the clock computation did not reach, beginning with those at which it stopped. Some
+ * of them are on a cycle.
  */
-function* readsLeft({ layout: { start }, source }: Graph, next: Int32Array): Iterable<number> {
+function* readsLeft({ layout: { start }, source }: OrderGraph, next: Int32Array): Iterable<number> {
   for (let session = 0; session < next.length; session++) {
     if (at(next, session) < at(start, session + 1)) yield at(next, session);
   }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { settleAbsentReads } from './absent.ts';
-import { Clocks } from './clocks.ts';
-import { Layout } from './layout.ts';
+import { VectorClocks } from './clocks.ts';
+import { HistoryLayout } from './layout.ts';
 import { readsFrom } from './reads-from.ts';
 import { randomHistory } from './testing/random-history.ts';
 import { acknowledgedWrites } from './writes.ts';
@@ -11,20 +11,20 @@ const seeds = 2_000;
 it('incremental sweeps give the same vector clocks as one sweep with all sources known', () => {
   let swept = 0;
   for (let seed = 0; seed < seeds; seed++) {
-    const layout = new Layout(randomHistory(seed, 70));
+    const layout = new HistoryLayout(randomHistory(seed, 70));
     const { source, bad } = readsFrom(layout);
-    const [known, clocks] = [source.slice(), new Clocks(layout)];
+    const [known, clocks] = [source.slice(), new VectorClocks(layout)];
     const settled = settleAbsentReads(layout, source, clocks, acknowledgedWrites(layout));
     if (bad !== undefined || settled.type !== 'settled') continue;
     if (source.some((write, read) => write !== known[read])) swept++;
-    const afresh = new Clocks(layout);
+    const afresh = new VectorClocks(layout);
     expect(afresh.sweep(source)).toBe(true);
     expect(entriesOf(clocks, layout), `randomHistory(${seed}, 70)`).toEqual(entriesOf(afresh, layout));
   }
   expect(swept).toBeGreaterThan(seeds / 20);
 });
 
-function entriesOf(clocks: Clocks, { count, sessionCount }: Layout): readonly number[] {
+function entriesOf(clocks: VectorClocks, { count, sessionCount }: HistoryLayout): readonly number[] {
   return Array.from({ length: count * sessionCount }, (_, index) =>
     clocks.entry(Math.floor(index / sessionCount), index % sessionCount),
   );

@@ -1,8 +1,8 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { at, none } from './ints.ts';
-import type { Layout } from './layout.ts';
+import type { HistoryLayout } from './layout.ts';
 import { limits } from './limits.ts';
-import { isRead, isUnknown } from './operation.ts';
+import { hasUnknownOutcome, isRead } from './operation.ts';
 
 /**
  * Happens-before as vector clocks (AWDIT, section 4). A clock has an entry for each session: that session's
@@ -12,8 +12,8 @@ import { isRead, isUnknown } from './operation.ts';
  * operation and session. Clocks only grow between sweeps, because an inferred source is never withdrawn, and
  * a sweep skips the clocks that cannot have changed.
  */
-export class Clocks {
-  readonly #layout: Layout;
+export class VectorClocks {
+  readonly #layout: HistoryLayout;
   readonly #width: number;
   readonly #entries: Int32Array;
   /** The write that each read saw in the last sweep. */
@@ -24,15 +24,17 @@ export class Clocks {
   /** The next operation of each session. If a sweep ends early, all earlier ones have been processed. */
   readonly next: Int32Array;
 
-  constructor(layout: Layout) {
+  constructor(layout: HistoryLayout) {
     this.#layout = layout;
     this.#width = layout.sessionCount;
     this.next = layout.start.slice(0, layout.sessionCount);
+
     const size = layout.count * this.#width;
     if (size > limits.clockEntriesMax) {
       const message = 'So many operations of so many sessions are too much to check at once.';
       throw new HoldfastError('resource_exhausted', `${message} Check a shorter history.`);
     }
+
     this.#entries = new Int32Array(size);
     this.#source = new Int32Array(layout.count);
     this.#hasGrown = new Uint8Array(layout.count);
@@ -46,23 +48,28 @@ export class Clocks {
     const { start, sessionCount } = this.#layout;
     this.next.set(start.subarray(0, sessionCount));
     this.#hasGrown.fill(0);
+
     const waiters = new Waiters(this.#layout.count, sessionCount);
     const ready = Array.from({ length: sessionCount }, (_, session) => session);
     let left = at(start, sessionCount);
+
     for (let session = ready.pop(); session !== undefined; session = ready.pop()) {
       const end = at(start, session + 1);
       for (let operation = at(this.next, session); operation < end; operation++) {
         const write = at(source, operation);
-        if (write !== none && write >= at(this.next, at(this.#layout.session, write))) {
+        const isWritePending = write !== none && write >= at(this.next, at(this.#layout.session, write));
+        if (isWritePending) {
           waiters.add(write, session);
           break;
         }
+
         if (this.#isDue(operation, session, write)) this.#take(operation, session, write);
         this.next[session] = operation + 1;
         waiters.release(operation, ready);
         left--;
       }
     }
+
     if (left > 0) return false;
     if (this.#isFirst) this.#end();
     this.#isFirst = false;
@@ -101,13 +108,15 @@ export class Clocks {
 
   #take(operation: number, session: number, source: number): void {
     const kind = at(this.#layout.code, operation);
-    const isOwn = !isRead(kind) && !isUnknown(kind);
+    const isOwn = !isRead(kind) && !hasUnknownOutcome(kind);
     const isFollowing = operation > at(this.#layout.start, session);
     if (this.#isFirst) this.#begin(operation, isFollowing);
     else if (isFollowing) this.#join(operation, operation - 1);
+
     this.#entries[operation * this.#width + session] = isOwn
       ? operation
       : at(this.#layout.previous, operation);
+
     if (source === none || (isFollowing && this.#isKnown(operation - 1, source))) return;
     this.#join(operation, source);
   }
@@ -122,7 +131,7 @@ export class Clocks {
 
   /** Whether the write is already in the operation's past, which then includes the write's whole past. */
   #isKnown(operation: number, write: number): boolean {
-    const isAcknowledged = !isUnknown(at(this.#layout.code, write));
+    const isAcknowledged = !hasUnknownOutcome(at(this.#layout.code, write));
     return isAcknowledged && this.entry(operation, at(this.#layout.session, write)) >= write;
   }
 
@@ -151,7 +160,7 @@ export class Clocks {
   }
 }
 
-/** The sessions that wait, each for one operation: lists threaded through two arrays. */
+/** For each operation, the sessions that are waiting for it, as linked lists stored in two arrays. */
 class Waiters {
   readonly #first: Int32Array;
   readonly #after: Int32Array;

@@ -1,33 +1,36 @@
 import { must } from '../../../foundation/std/index.ts';
-import type { Conflict, CycleEdge } from './evidence.ts';
-import type { Graph } from './graph.ts';
+import type { CycleEdge, WriteConflictEvidence } from './evidence.ts';
+import type { OrderGraph } from './graph.ts';
 import type { InferredOrders } from './inference.ts';
 import { at } from './ints.ts';
 import { limits } from './limits.ts';
 import { isRead } from './operation.ts';
-import { type Link, pathFrom, pathTo } from './paths.ts';
-import { Search } from './search.ts';
+import { type OrderEdge, pathFrom, pathTo } from './paths.ts';
+import { GraphSearch } from './search.ts';
 
 /**
- * Among the examined cycles with more than one inferred order, returns the one with the fewest operations. It
- * examines a shortest cycle through each of some inferred orders, starting with those found on a cycle.
+ * Finds a cycle with at least two inferred orders, and with as few operations as possible. It tries the
+ * shortest cycle through each of up to `limits.cyclesMax` inferred orders, first those that lie on `cycle`.
  */
 export function findWriteConflict(
-  graph: Graph,
+  graph: OrderGraph,
   inferred: InferredOrders,
   cycle: readonly number[],
-): Conflict | undefined {
-  let best: Conflict | undefined;
+): WriteConflictEvidence | undefined {
+  let best: WriteConflictEvidence | undefined;
   for (const index of startsOf(inferred, new Set(cycle))) {
     const from = inferred.from.at(index);
     const to = inferred.to.at(index);
     const linksMax = best === undefined ? graph.count : best.orders.length - 1;
-    const search = new Search(graph, from, 'back', { withInferred: true }).widen(linksMax, to);
+    const search = new GraphSearch(graph, from, 'back', { withInferred: true }).widen(linksMax, to);
     if (!search.hasFound(to)) continue;
+
     const why = { type: 'inferred', read: inferred.read.at(index) } as const;
     const first = [{ from, to, why }, ...pathFrom(graph, search, to)].map((link) => orderOf(graph, link));
     const orders = sharing(graph, shortened(graph, first));
-    if (orders.filter(({ past }) => past !== undefined).length < 2) continue;
+
+    const inferredCount = orders.filter(({ past }) => past !== undefined).length;
+    if (inferredCount < 2) continue;
     if (best === undefined || sizeOf(orders) < sizeOf(best.orders)) best = { type: 'conflict', orders };
   }
   return best;
@@ -37,23 +40,30 @@ export function findWriteConflict(
  * Explains an inferred order by the path that adds the fewest operations to those already shown. The path may
  * end at any read that saw the later write and has the earlier one in its causal past.
  */
-function orderOf(graph: Graph, link: Link, shown: ReadonlySet<number> = new Set()): CycleEdge {
+function orderOf(graph: OrderGraph, link: OrderEdge, shown: ReadonlySet<number> = new Set()): CycleEdge {
   if (link.why.type !== 'inferred') return { link };
-  const search = new Search(graph, link.from, 'on').widen(graph.count);
-  let best: readonly Link[] | undefined;
+
+  const search = new GraphSearch(graph, link.from, 'on').widen(graph.count);
+  let best: readonly OrderEdge[] | undefined;
   let bestSize = Number.POSITIVE_INFINITY;
+
   for (const read of graph.readersOf(link.to)) {
     if (!search.hasFound(read) || search.linksTo(read) >= bestSize + shown.size) continue;
+
     const path = pathTo(graph, search, read);
     const size = path.filter(({ to }) => !shown.has(to)).length;
-    if (size < bestSize) [best, bestSize] = [path, size];
+    if (size < bestSize) {
+      best = path;
+      bestSize = size;
+    }
   }
+
   const past = must(best, 'the read that shows the order');
   return { link: { ...link, why: { type: 'inferred', read: must(past.at(-1), 'a link').to } }, past };
 }
 
-/** Prefers operations that prove several of the orders at once. */
-function sharing(graph: Graph, orders: readonly CycleEdge[]): readonly CycleEdge[] {
+/** Chooses each order's explanation again, preferring operations that the other orders already show. */
+function sharing(graph: OrderGraph, orders: readonly CycleEdge[]): readonly CycleEdge[] {
   return orders.reduce((chosen, { link }, index) => {
     const shown = operationsOf(chosen.filter((_, other) => other !== index));
     return chosen.with(index, orderOf(graph, link, shown));
@@ -64,11 +74,12 @@ function sharing(graph: Graph, orders: readonly CycleEdge[]): readonly CycleEdge
  * Shortens a cycle by skipping a write where an earlier write of its session proves the same order. Inference
  * reports only each session's last write.
  */
-function shortened(graph: Graph, orders: readonly CycleEdge[]): readonly CycleEdge[] {
+function shortened(graph: OrderGraph, orders: readonly CycleEdge[]): readonly CycleEdge[] {
   for (const [index, { link, past }] of orders.entries()) {
     const next = must(orders[(index + 1) % orders.length], 'an order').link;
     const isFollowed = past === undefined && next.why.type === 'inferred';
     if (!isFollowed || !isOfOneKey(graph, link.from, next.to)) continue;
+
     const direct = orderOf(graph, { ...next, from: link.from });
     const others = orders.filter((order) => order.link !== link && order.link !== next);
     const shorter = [direct, ...rotated(others, next.to)];
@@ -83,7 +94,7 @@ function rotated(orders: readonly CycleEdge[], from: number): readonly CycleEdge
   return [...orders.slice(first), ...orders.slice(0, first)];
 }
 
-function isOfOneKey({ layout }: Graph, one: number, other: number): boolean {
+function isOfOneKey({ layout }: OrderGraph, one: number, other: number): boolean {
   const isWrite = one < layout.count && !isRead(at(layout.code, one));
   return isWrite && one !== other && at(layout.key, one) === at(layout.key, other);
 }

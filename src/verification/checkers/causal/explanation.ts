@@ -1,20 +1,25 @@
 import { must, unreachable } from '../../../foundation/std/index.ts';
-import { type CycleEdge, type Evidence, isEverDeleted, type Overwritten } from './evidence.ts';
-import type { Graph } from './graph.ts';
+import {
+  type CycleEdge,
+  isEverDeleted,
+  type StaleReadEvidence,
+  type ViolationEvidence,
+} from './evidence.ts';
+import type { OrderGraph } from './graph.ts';
 import { OperationText } from './operation-text.ts';
-import type { Link } from './paths.ts';
+import type { OrderEdge } from './paths.ts';
 
 /** Explains a violation: the operations that show it, and how they contradict each other. */
-export class Explanation {
-  readonly #graph: Graph;
+export class ViolationExplainer {
+  readonly #graph: OrderGraph;
   readonly #text: OperationText;
 
-  constructor(graph: Graph) {
+  constructor(graph: OrderGraph) {
     this.#graph = graph;
     this.#text = new OperationText(graph);
   }
 
-  of(evidence: Evidence): string[] {
+  of(evidence: ViolationEvidence): string[] {
     switch (evidence.type) {
       case 'unwritten':
         return [...this.#list(evidence.read), 'No client wrote that.'];
@@ -40,7 +45,7 @@ export class Explanation {
   }
 
   /** Returns one line per operation, each with the reason why it follows the previous one. */
-  #chain(links: readonly Link[]): string[] {
+  #chain(links: readonly OrderEdge[]): string[] {
     const first = must(links[0], 'a link');
     const rows = [
       { text: this.#text.full(first.from), why: '' },
@@ -50,7 +55,7 @@ export class Explanation {
     return rows.map(({ text, why }) => `  ${text.padEnd(width)}  ${why}`.trimEnd());
   }
 
-  #why({ to, why }: Link): string {
+  #why({ to, why }: OrderEdge): string {
     switch (why.type) {
       case 'session-order':
         return 'later in the same session';
@@ -65,7 +70,7 @@ export class Explanation {
     }
   }
 
-  #lost(past: readonly Link[]): string {
+  #lost(past: readonly OrderEdge[]): string {
     const read = must(past.at(-1), 'the read').to;
     const value = this.#text.name(must(past[0], 'the value').from);
     const name = this.#text.name(read);
@@ -75,7 +80,7 @@ export class Explanation {
     return `${name} found nothing, although it depends on ${value}; ${why}.`;
   }
 
-  #overwritten({ later, past }: Overwritten): string {
+  #overwritten({ later, past }: StaleReadEvidence): string {
     const value = this.#text.name(must(later[0], 'what was read').from);
     const write = this.#text.name(must(past[0], 'what came later').from);
     const read = this.#text.name(must(past.at(-1), 'the read').to);

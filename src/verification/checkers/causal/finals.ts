@@ -1,10 +1,10 @@
-import type { Evidence } from './evidence.ts';
+import type { ViolationEvidence } from './evidence.ts';
 import { at } from './ints.ts';
-import type { Layout } from './layout.ts';
+import type { HistoryLayout } from './layout.ts';
 import { code } from './operation.ts';
 
 /** Finds two final states that differ in their value for a key. */
-export function findDivergence(layout: Layout): Evidence | undefined {
+export function findDivergence(layout: HistoryLayout): ViolationEvidence | undefined {
   const first = new Map<number, number>();
   for (let read = at(layout.start, layout.sessionCount); read < layout.count; read++) {
     const key = at(layout.key, read);
@@ -16,7 +16,7 @@ export function findDivergence(layout: Layout): Evidence | undefined {
 }
 
 /** Two absent values are equal, because one replica may have collected the tombstone that the other names. */
-function isSame(layout: Layout, one: number, other: number): boolean {
+function isSame(layout: HistoryLayout, one: number, other: number): boolean {
   if (at(layout.code, one) !== at(layout.code, other)) return false;
   return at(layout.code, one) === code.absent || at(layout.mark, one) === at(layout.mark, other);
 }

@@ -1,15 +1,15 @@
-import { type Grouping, grouping } from './grouping.ts';
+import { groupIndexes, type IndexGroups } from './grouping.ts';
 import type { InferredOrders } from './inference.ts';
 import { at, none } from './ints.ts';
-import type { Layout } from './layout.ts';
+import type { HistoryLayout } from './layout.ts';
 
 /**
- * The orders that every commit order must have: session order, reads-from and what was inferred, as the
- * predecessors of each operation. After the operations come the deletes that stand for what unsettled reads
- * saw. The history is causally consistent exactly when this has no cycle (AWDIT, section 4).
+ * The orders that every commit order must contain: session order, reads-from and the inferred orders, stored
+ * as the predecessors of each operation. The nodes after the operations are the stand-in deletes of
+ * inference.ts. The history is causally consistent exactly when the graph has no cycle (AWDIT, section 4).
  */
-export class Graph {
-  readonly layout: Layout;
+export class OrderGraph {
+  readonly layout: HistoryLayout;
   readonly source: Int32Array;
   /** The reads that saw one of several deletes. */
   readonly unsettled: Int32Array;
@@ -19,10 +19,10 @@ export class Graph {
   /** Where the inferred predecessors of each operation begin. */
   readonly #first: Int32Array;
   /** Built lazily, because only the explanation of a violation searches from a write to its reads. */
-  #readers: Grouping | undefined;
+  #readers: IndexGroups | undefined;
 
   constructor(
-    layout: Layout,
+    layout: HistoryLayout,
     source: Int32Array,
     unsettled: Int32Array = new Int32Array(0),
     inferred?: InferredOrders,
@@ -31,7 +31,8 @@ export class Graph {
     this.source = source;
     this.unsettled = unsettled;
     this.count = layout.count + unsettled.length;
-    const { order, start } = grouping(inferred?.to.view() ?? new Int32Array(0), this.count);
+
+    const { order, start } = groupIndexes(inferred?.to.view() ?? new Int32Array(0), this.count);
     this.#first = start;
     this.#from = order.map((index) => (inferred as InferredOrders).from.at(index));
     this.#read = order.map((index) => (inferred as InferredOrders).read.at(index));
@@ -58,9 +59,10 @@ export class Graph {
     const { count } = this.layout;
     const standIn = operation - count;
     if (standIn >= 0) return this.unsettled.subarray(standIn, standIn + 1);
+
     // Reads that saw no write of the history form a last group, which is never visited.
     const groupOf = (write: number): number => (write >= 0 && write < count ? write : count);
-    this.#readers ??= grouping(this.source.map(groupOf), count + 1);
+    this.#readers ??= groupIndexes(this.source.map(groupOf), count + 1);
     const { order, start } = this.#readers;
     return order.subarray(at(start, operation), at(start, operation + 1));
   }

@@ -1,14 +1,14 @@
 import { at } from './ints.ts';
 
-export interface Grouping {
-  /** Indexes, those of group 0 first; within a group ascending. */
+export interface IndexGroups {
+  /** All indexes, sorted by group, and in ascending order within a group. */
   readonly order: Int32Array;
   /** Where in `order` each group begins, and the end of the last one. */
   readonly start: Int32Array;
 }
 
 /** Groups indexes with a counting sort. `groups` gives the group of each index. */
-export function grouping(groups: Int32Array, groupCount: number): Grouping {
+export function groupIndexes(groups: Int32Array, groupCount: number): IndexGroups {
   const start = new Int32Array(groupCount + 1);
   for (let index = 0; index < groups.length; index++) {
     const after = at(groups, index) + 1;
@@ -16,6 +16,7 @@ export function grouping(groups: Int32Array, groupCount: number): Grouping {
   }
   for (let group = 0; group < groupCount; group++)
     start[group + 1] = at(start, group) + at(start, group + 1);
+
   const next = start.slice();
   const order = new Int32Array(groups.length);
   for (let index = 0; index < groups.length; index++) {

@@ -1,7 +1,7 @@
 import { HoldfastError, unreachable } from '../../../foundation/std/index.ts';
 import { none } from './ints.ts';
 import { limits } from './limits.ts';
-import { type Columns, type Mark, Recorder } from './recorder.ts';
+import { type HistoryColumns, HistoryRecorder, type Mark } from './recorder.ts';
 import { CausalSession, type FinalState, type Outcome } from './session.ts';
 
 export type CausalOperation =
@@ -18,20 +18,22 @@ export type CausalOperation =
  * value or delete id that is written twice, and `resource_exhausted` beyond the bounds in limits.ts.
  */
 export class CausalHistory {
-  readonly #recorder = new Recorder();
+  readonly #recorder = new HistoryRecorder();
   readonly #sessions = new Map<string, CausalSession>();
   readonly #finals = new Map<string, CausalSession>();
 
-  /** The session of that name, a new one when it is not known yet. */
+  /** Returns the session with this name, which is created on first use. */
   session(name: string): CausalSession {
     const known = this.#sessions.get(name);
     if (known !== undefined) return known;
+
     if (this.#sessions.size === limits.sessionsMax) {
       throw new HoldfastError(
         'resource_exhausted',
         `A history has at most ${limits.sessionsMax} sessions.`,
       );
     }
+
     const session = new CausalSession(this.#recorder, this.#sessions.size);
     this.#sessions.set(name, session);
     return session;
@@ -75,7 +77,7 @@ export class CausalHistory {
   }
 
   /** For the checkers: all operations in the order they were added, and the names of sessions. */
-  columns(): Columns & {
+  columns(): HistoryColumns & {
     readonly sessionNames: readonly string[];
     readonly finalNames: readonly string[];
   } {

@@ -1,16 +1,16 @@
-import type { Clocks } from './clocks.ts';
-import { at, Ints, none } from './ints.ts';
-import type { Layout } from './layout.ts';
+import type { VectorClocks } from './clocks.ts';
+import { at, IntList, none } from './ints.ts';
+import type { HistoryLayout } from './layout.ts';
 import { isDelete } from './operation.ts';
 import { VisibleWrites } from './visible.ts';
-import { walk } from './walk.ts';
+import { forEachReadGroup } from './walk.ts';
 import { unknownWrites } from './writes.ts';
 
 /** Orders between writes: `from[i]` comes before `to[i]`, because of what `read[i]` returned. */
 export interface InferredOrders {
-  readonly from: Ints;
-  readonly to: Ints;
-  readonly read: Ints;
+  readonly from: IntList;
+  readonly to: IntList;
+  readonly read: IntList;
 }
 
 /**
@@ -26,14 +26,14 @@ export interface InferredOrders {
  * @param source For an unsettled read, the stand-in for the delete that it saw.
  */
 export function inferOrders(
-  layout: Layout,
+  layout: HistoryLayout,
   source: Int32Array,
-  clocks: Clocks,
+  clocks: VectorClocks,
   acknowledged: VisibleWrites,
   unsettled: Int32Array,
 ): InferredOrders {
   const { count } = layout;
-  const inferred = { from: new Ints(), to: new Ints(), read: new Ints() };
+  const inferred = { from: new IntList(), to: new IntList(), read: new IntList() };
   const unknown = unknownWrites(layout, source);
   const inPast = unsettled.filter((read) => !layout.isFinal(read));
   const seenDeletes = new VisibleWrites(layout, inPast, source);
@@ -50,16 +50,19 @@ export function inferOrders(
       const session = at(visible.session, run);
       const start = at(visible.start, run);
       const end = at(visible.start, run + 1);
+
       let cursor = start;
       for (let index = 0; index < reads.length; index++) {
         const read = at(reads, index);
         const entry = clocks.entry(read, session);
         while (cursor < end && at(where, cursor) <= entry) cursor++;
         if (cursor === start) continue;
+
         const seen = at(source, read);
         // Happens-before already implies this order, through the point where the write is visible.
         const isImplied = seen < count && at(where, cursor - 1) <= clocks.entry(seen, session);
         if (isImplied || at(writes, cursor - 1) === seen) continue;
+
         inferred.from.push(at(writes, cursor - 1));
         inferred.to.push(seen);
         inferred.read.push(read);
@@ -69,17 +72,20 @@ export function inferOrders(
 
   const hasSeenValue = (read: number): boolean => !isDelete(at(layout.code, at(source, read)));
   const settled = layout.filter((read) => at(source, read) !== none && at(source, read) < count);
-  walk(layout, settled, (key, reads) => {
+  forEachReadGroup(layout, settled, (key, reads) => {
     orderBefore(acknowledged, key, reads);
     orderBefore(unknown, key, reads);
     orderBefore(seenDeletes, key, reads.filter(hasSeenValue));
   });
 
-  // Most placeholder deletes precede no write. They cannot be on a cycle, so their predecessors are omitted.
+  // Most stand-in deletes precede no write. They cannot be on a cycle, so their predecessors are omitted.
   const precedesWrite = new Uint8Array(unsettled.length);
-  for (const from of inferred.from.view()) if (from >= count) precedesWrite[from - count] = 1;
+  for (const from of inferred.from.view()) {
+    if (from >= count) precedesWrite[from - count] = 1;
+  }
+
   const bound = unsettled.filter((_, standIn) => precedesWrite[standIn] === 1);
-  walk(layout, bound, (key, reads) => {
+  forEachReadGroup(layout, bound, (key, reads) => {
     orderBefore(acknowledged, key, reads);
     orderBefore(unknown, key, reads);
   });

@@ -10,7 +10,7 @@ export function at(array: Int32Array, index: number): number {
 }
 
 /** A growable list of 32-bit integers, which keeps a history of millions of operations compact. */
-export class Ints {
+export class IntList {
   #array = new Int32Array(256);
   #length = 0;
 
@@ -49,8 +49,8 @@ export class Ints {
   }
 }
 
-/** Numbers names from 0 on, in the order they are first met. */
-export class Numbering<Name> {
+/** Assigns consecutive numbers from 0 to names, in the order in which they first occur. */
+export class NameNumbering<Name> {
   readonly #numbers = new Map<Name, number>();
   readonly #names: Name[] = [];
 

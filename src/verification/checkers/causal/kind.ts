@@ -1,9 +1,9 @@
 import { unreachable } from '../../../foundation/std/index.ts';
-import type { CycleEdge, Evidence } from './evidence.ts';
-import type { Graph } from './graph.ts';
+import type { CycleEdge, ViolationEvidence } from './evidence.ts';
+import type { OrderGraph } from './graph.ts';
 import { at, none } from './ints.ts';
 import { isDelete } from './operation.ts';
-import type { Link } from './paths.ts';
+import type { OrderEdge } from './paths.ts';
 
 /** The standard names of violations, each with a sentence that explains it. */
 export const violationDescriptions = {
@@ -24,7 +24,7 @@ export const violationDescriptions = {
 
 export type ViolationKind = keyof typeof violationDescriptions;
 
-export function kindOf(graph: Graph, evidence: Evidence): ViolationKind {
+export function violationKindOf(graph: OrderGraph, evidence: ViolationEvidence): ViolationKind {
   switch (evidence.type) {
     case 'unwritten':
       return 'unwritten-value';
@@ -49,14 +49,14 @@ export function kindOf(graph: Graph, evidence: Evidence): ViolationKind {
   }
 }
 
-function isOfOneSession({ layout }: Graph, links: readonly Link[]): boolean {
+function isOfOneSession({ layout }: OrderGraph, links: readonly OrderEdge[]): boolean {
   return new Set(links.map(({ from }) => at(layout.session, from))).size === 1;
 }
 
 /**
  * Returns the session guarantee (Terry et al., 1994) that a read violated by missing the path's first write.
  */
-function missedBy(graph: Graph, past: readonly Link[]): ViolationKind {
+function missedBy(graph: OrderGraph, past: readonly OrderEdge[]): ViolationKind {
   const read = past.at(-1)?.to ?? none;
   if (graph.layout.isFinal(read)) return 'stale-final';
   return missed[past.map(({ why }) => why.type).join(' ')] ?? 'causal-order';
@@ -70,12 +70,12 @@ const missed: Readonly<Record<string, ViolationKind>> = {
 };
 
 /** Whether the cycle orders a value and a delete each before the other. */
-function isResurrection(graph: Graph, orders: readonly CycleEdge[]): boolean {
+function isResurrection(graph: OrderGraph, orders: readonly CycleEdge[]): boolean {
   const [one, other] = orders.map(({ link }) => link.from);
   return orders.length === 2 && isDeleted(graph, one) !== isDeleted(graph, other);
 }
 
-function isDeleted(graph: Graph, write: number | undefined): boolean {
+function isDeleted(graph: OrderGraph, write: number | undefined): boolean {
   if (write === undefined) return false;
   return !graph.isOperation(write) || isDelete(at(graph.layout.code, write));
 }

@@ -1,14 +1,14 @@
-import { grouping } from './grouping.ts';
+import { groupIndexes } from './grouping.ts';
 import type { CausalHistory } from './history.ts';
 import { at, none } from './ints.ts';
-import { isUnknown } from './operation.ts';
+import { hasUnknownOutcome } from './operation.ts';
 import type { Mark } from './recorder.ts';
 
 /**
  * A history with its operations numbered session by session: within a session, earlier is smaller. Sessions
  * come first, in the order they were named, and final states last.
  */
-export class Layout {
+export class HistoryLayout {
   readonly count: number;
   readonly keyCount: number;
   /** The number of sessions, which are numbered from 0. Higher numbers are final states. */
@@ -19,7 +19,7 @@ export class Layout {
   readonly code: Int32Array;
   readonly key: Int32Array;
   readonly mark: Int32Array;
-  /** For each mark the operation that writes it, or `none`. */
+  /** For each value or delete id (a `Mark`), the operation that writes it, or `none`. */
   readonly writer: Int32Array;
   /**
    * The previous operation of the same session. Unknown writes are skipped: they are in no operation's past
@@ -34,18 +34,21 @@ export class Layout {
     this.count = columns.code.length;
     this.keyCount = columns.keys.count;
     this.sessionCount = columns.sessionNames.length;
+
     const sessions = columns.session.map((each) => (each < 0 ? this.sessionCount - 1 - each : each));
-    const { order, start } = grouping(sessions, this.sessionCount + columns.finalNames.length);
+    const { order, start } = groupIndexes(sessions, this.sessionCount + columns.finalNames.length);
     this.start = start;
     this.session = order.map((added) => at(sessions, added));
     this.code = order.map((added) => at(columns.code, added));
     this.key = order.map((added) => at(columns.key, added));
     this.mark = order.map((added) => at(columns.mark, added));
+
     this.writer = new Int32Array(columns.writer.length).fill(none);
     for (const [operation, added] of order.entries()) {
       const mark = at(this.mark, operation);
       if (mark !== none && at(columns.writer, mark) === added) this.writer[mark] = operation;
     }
+
     this.previous = this.#previous();
   }
 
@@ -89,7 +92,7 @@ export class Layout {
       let last = none;
       for (let operation = at(this.start, session); operation < at(this.start, session + 1); operation++) {
         previous[operation] = last;
-        if (!isUnknown(at(this.code, operation))) last = operation;
+        if (!hasUnknownOutcome(at(this.code, operation))) last = operation;
       }
     }
     return previous;

@@ -3,9 +3,9 @@ export const limits = {
   operationsMax: 1 << 24,
   /** Maximum sessions. Clocks have an entry for each. */
   sessionsMax: 4_096,
-  /** Entries of all clocks kept, four bytes each: a clock for every operation. */
+  /** The total size of all vector clocks, in entries of four bytes: operations times sessions. */
   clockEntriesMax: 1 << 28,
-  /** Elements of one list of numbers, such as that of the orders between writes found by inference. */
+  /** The longest list of integers, such as the list of inferred orders between writes. */
   intsMax: 1 << 28,
   /**
    * Maximum rounds of inferring which deletes were seen. Beyond it the check stays sound but finds less.

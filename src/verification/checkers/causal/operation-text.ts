@@ -1,13 +1,13 @@
-import type { Graph } from './graph.ts';
+import type { OrderGraph } from './graph.ts';
 import { at, none } from './ints.ts';
 import { limits } from './limits.ts';
-import { code, isDelete, isRead, isUnknown } from './operation.ts';
+import { code, hasUnknownOutcome, isDelete, isRead } from './operation.ts';
 
 /** Formats operations for explanations: `b[4] put x = 2`, with the session and the index in it first. */
 export class OperationText {
-  readonly #graph: Graph;
+  readonly #graph: OrderGraph;
 
-  constructor(graph: Graph) {
+  constructor(graph: OrderGraph) {
     this.#graph = graph;
   }
 
@@ -15,6 +15,7 @@ export class OperationText {
     const { layout } = this.#graph;
     if (!this.#graph.isOperation(operation))
       return `the delete that ${this.name(this.#readerOf(operation))} saw`;
+
     const session = cut(layout.sessionName(at(layout.session, operation)));
     return layout.isFinal(operation) ? `${session} in the end` : `${session}[${layout.indexOf(operation)}]`;
   }
@@ -24,6 +25,7 @@ export class OperationText {
       const read = this.#readerOf(operation);
       return `the delete of ${this.#key(read)} that ${this.name(read)} saw`;
     }
+
     const { layout } = this.#graph;
     if (layout.isFinal(operation)) return `${this.name(operation)}: ${this.#found(operation)}`;
     return `${this.name(operation)} ${this.#called(operation)}`;
@@ -39,16 +41,21 @@ export class OperationText {
   #called(operation: number): string {
     const kind = at(this.#graph.layout.code, operation);
     if (isRead(kind)) return `get ${this.#found(operation)}`;
-    const lost = isUnknown(kind) ? ', response lost' : '';
+
+    const lost = hasUnknownOutcome(kind) ? ', response lost' : '';
     const mark = this.#mark(operation);
     if (!isDelete(kind)) return `put ${this.#key(operation)} = ${mark}${lost}`;
-    return `delete ${this.#key(operation)}${mark === '' ? '' : ` (${mark})`}${lost}`;
+
+    const id = mark === '' ? '' : ` (${mark})`;
+    return `delete ${this.#key(operation)}${id}${lost}`;
   }
 
   #found(operation: number): string {
     const mark = this.#mark(operation);
     if (at(this.#graph.layout.code, operation) === code.get) return `${this.#key(operation)} -> ${mark}`;
-    return `${this.#key(operation)} -> nothing${mark === '' ? '' : ` (deleted by ${mark})`}`;
+
+    const deletedBy = mark === '' ? '' : ` (deleted by ${mark})`;
+    return `${this.#key(operation)} -> nothing${deletedBy}`;
   }
 
   #key(operation: number): string {

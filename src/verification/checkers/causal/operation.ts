@@ -8,7 +8,7 @@ export const code = {
   unknownDelete: 5,
 } as const;
 
-export type Code = (typeof code)[keyof typeof code];
+export type OperationCode = (typeof code)[keyof typeof code];
 
 export function isRead(of: number): boolean {
   return of === code.get || of === code.absent;
@@ -19,6 +19,6 @@ export function isDelete(of: number): boolean {
 }
 
 /** Whether this is a write whose response was lost. */
-export function isUnknown(of: number): boolean {
+export function hasUnknownOutcome(of: number): boolean {
   return of >= code.unknownPut;
 }

@@ -1,20 +1,20 @@
-import type { Clocks } from './clocks.ts';
-import type { Overwritten } from './evidence.ts';
-import type { Graph } from './graph.ts';
+import type { VectorClocks } from './clocks.ts';
+import type { StaleReadEvidence } from './evidence.ts';
+import type { OrderGraph } from './graph.ts';
 import type { InferredOrders } from './inference.ts';
 import { at } from './ints.ts';
 import { limits } from './limits.ts';
-import { isRead, isUnknown } from './operation.ts';
+import { hasUnknownOutcome, isRead } from './operation.ts';
 import { pathFrom, pathTo } from './paths.ts';
-import { Search } from './search.ts';
+import { GraphSearch } from './search.ts';
 
-/** The shortest of the proofs that a read returned what had been overwritten in its past, if there is one. */
+/** Finds the shortest proof that a read returned a value that had been overwritten in its causal past. */
 export function findStaleRead(
-  graph: Graph,
+  graph: OrderGraph,
   inferred: InferredOrders,
-  clocks: Clocks,
-): Overwritten | undefined {
-  let best: Overwritten | undefined;
+  clocks: VectorClocks,
+): StaleReadEvidence | undefined {
+  let best: StaleReadEvidence | undefined;
   for (const read of staleReads(graph, inferred, clocks)) {
     const linksMax = best === undefined ? 2 * graph.count : best.later.length + best.past.length - 1;
     best = shortestProof(graph, read, linksMax) ?? best;
@@ -27,13 +27,18 @@ export function findStaleRead(
  * returned. Inference reports only each session's last write in a read's past. That suffices, since its past
  * includes that of the session's earlier writes.
  */
-function staleReads(graph: Graph, inferred: InferredOrders, clocks: Clocks): ReadonlySet<number> {
+function staleReads(
+  graph: OrderGraph,
+  inferred: InferredOrders,
+  clocks: VectorClocks,
+): ReadonlySet<number> {
   const found = new Set<number>();
   for (let index = 0; index < inferred.to.length && found.size < limits.cyclesMax; index++) {
     const from = inferred.from.at(index);
     const to = inferred.to.at(index);
     if (!graph.isOperation(from) || !graph.isOperation(to)) continue;
-    const seenBy = isUnknown(at(graph.layout.code, to)) ? graph.readersOf(to) : [to];
+
+    const seenBy = hasUnknownOutcome(at(graph.layout.code, to)) ? graph.readersOf(to) : [to];
     const isInPast = (operation: number): boolean =>
       !graph.layout.isFinal(operation) && clocks.isInPast(operation, from);
     if (seenBy.some(isInPast)) found.add(inferred.read.at(index));
@@ -42,19 +47,25 @@ function staleReads(graph: Graph, inferred: InferredOrders, clocks: Clocks): Rea
 }
 
 /** Searches forwards from the write and backwards from the read. They meet at writes that prove it stale. */
-function shortestProof(graph: Graph, read: number, linksMax: number): Overwritten | undefined {
+function shortestProof(graph: OrderGraph, read: number, linksMax: number): StaleReadEvidence | undefined {
   const { key, code, count } = graph.layout;
   const seen = at(graph.source, read);
-  const later = new Search(graph, seen, 'on').widen(linksMax - 1);
-  const past = new Search(graph, read, 'back').widen(linksMax - 1);
+  const later = new GraphSearch(graph, seen, 'on').widen(linksMax - 1);
+  const past = new GraphSearch(graph, read, 'back').widen(linksMax - 1);
+
   let best: number | undefined;
   let bestLinks = linksMax + 1;
   for (let write = 0; write < count; write++) {
-    if (isRead(at(code, write)) || at(key, write) !== at(key, read) || write === seen) continue;
-    if (!later.hasFound(write) || !past.hasFound(write)) continue;
+    const isOtherWrite = !isRead(at(code, write)) && at(key, write) === at(key, read) && write !== seen;
+    if (!isOtherWrite || !later.hasFound(write) || !past.hasFound(write)) continue;
+
     const links = later.linksTo(write) + past.linksTo(write);
-    if (links < bestLinks) [best, bestLinks] = [write, links];
+    if (links < bestLinks) {
+      best = write;
+      bestLinks = links;
+    }
   }
+
   if (best === undefined) return undefined;
   return { type: 'overwritten', later: pathTo(graph, later, best), past: pathFrom(graph, past, best) };
 }

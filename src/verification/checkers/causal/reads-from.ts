@@ -1,6 +1,6 @@
-import type { Evidence } from './evidence.ts';
+import type { ViolationEvidence } from './evidence.ts';
 import { at, none } from './ints.ts';
-import type { Layout } from './layout.ts';
+import type { HistoryLayout } from './layout.ts';
 import { code, isDelete, isRead } from './operation.ts';
 
 /**
@@ -8,16 +8,21 @@ import { code, isDelete, isRead } from './operation.ts';
  * a writer only if the store reported which delete it saw; the others have `none`, and absent.ts examines
  * them. `bad` is a violation that a single read shows by itself.
  */
-export function readsFrom(layout: Layout): { readonly source: Int32Array; readonly bad?: Evidence } {
+export function readsFrom(layout: HistoryLayout): {
+  readonly source: Int32Array;
+  readonly bad?: ViolationEvidence;
+} {
   const source = new Int32Array(layout.count).fill(none);
   for (let read = 0; read < layout.count; read++) {
     const mark = at(layout.mark, read);
     const kind = at(layout.code, read);
     if (!isRead(kind) || mark === none) continue;
+
     const write = at(layout.writer, mark);
-    if (write === none || isDelete(at(layout.code, write)) !== (kind === code.absent)) {
-      return { source, bad: { type: 'unwritten', read } };
-    }
+    const foundNothing = kind === code.absent;
+    const isWritten = write !== none && isDelete(at(layout.code, write)) === foundNothing;
+    if (!isWritten) return { source, bad: { type: 'unwritten', read } };
+
     if (at(layout.key, write) !== at(layout.key, read)) {
       return { source, bad: { type: 'wrong-key', read, write } };
     }

@@ -1,41 +1,42 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { Ints, Numbering, none } from './ints.ts';
+import { IntList, NameNumbering, none } from './ints.ts';
 import { limits } from './limits.ts';
-import { type Code, isRead } from './operation.ts';
+import { isRead, type OperationCode } from './operation.ts';
 
 /** A value, or the id of a delete. Each is written at most once in a history, whatever the key. */
 export type Mark = string | number;
 
-/** Operations as they are added, with a number in each of a few arrays. */
-export interface Columns {
+/** The operations in the order they were added, stored as one integer array for each field. */
+export interface HistoryColumns {
   /** Sessions are numbered upwards from 0, and final states downwards from -1. */
   readonly session: Int32Array;
   readonly code: Int32Array;
   readonly key: Int32Array;
   readonly mark: Int32Array;
-  /** For each mark the operation that writes it, or `none`. */
+  /** For each value or delete id (a `Mark`), the operation that writes it, or `none`. */
   readonly writer: Int32Array;
-  readonly keys: Numbering<string>;
-  readonly marks: Numbering<Mark>;
+  readonly keys: NameNumbering<string>;
+  readonly marks: NameNumbering<Mark>;
 }
 
-export class Recorder {
-  readonly #keys = new Numbering<string>();
-  readonly #marks = new Numbering<Mark>();
-  readonly #writer = new Ints();
-  readonly #session = new Ints();
-  readonly #code = new Ints();
-  readonly #key = new Ints();
-  readonly #mark = new Ints();
+export class HistoryRecorder {
+  readonly #keys = new NameNumbering<string>();
+  readonly #marks = new NameNumbering<Mark>();
+  readonly #writer = new IntList();
+  readonly #session = new IntList();
+  readonly #code = new IntList();
+  readonly #key = new IntList();
+  readonly #mark = new IntList();
 
   get count(): number {
     return this.#code.length;
   }
 
-  add(session: number, kind: Code, key: string, mark: Mark | undefined): void {
+  add(session: number, kind: OperationCode, key: string, mark: Mark | undefined): void {
     if (this.count === limits.operationsMax) {
       throw new HoldfastError('resource_exhausted', `A history has at most ${this.count} operations.`);
     }
+
     const number = mark === undefined ? none : this.#marks.numberOf(mark);
     if (number === this.#writer.length) this.#writer.push(none);
     if (number !== none && !isRead(kind)) {
@@ -44,13 +45,14 @@ export class Recorder {
       }
       this.#writer.set(number, this.count);
     }
+
     this.#session.push(session);
     this.#code.push(kind);
     this.#key.push(this.#keys.numberOf(key));
     this.#mark.push(number);
   }
 
-  columns(): Columns {
+  columns(): HistoryColumns {
     return {
       session: this.#session.view(),
       code: this.#code.view(),

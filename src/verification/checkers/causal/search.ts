@@ -1,21 +1,21 @@
-import type { Graph } from './graph.ts';
+import type { OrderGraph } from './graph.ts';
 import { at, none } from './ints.ts';
-import { isUnknown } from './operation.ts';
+import { hasUnknownOutcome } from './operation.ts';
 
-/** `back` goes to what comes before, `on` to what comes after. */
-export type Direction = 'back' | 'on';
+/** `back` searches earlier operations, and `on` searches later ones. */
+export type SearchDirection = 'back' | 'on';
 
 /** The kinds of edge between two operations. Higher numbers are the indexes of inferred predecessors. */
 export const sessionEdge = 0;
 export const readEdge = 1;
 
 /**
- * Breadth-first from one operation to ever earlier or ever later ones. A step to any operation of the same
- * session is one link, so that a search takes time in proportion to the operations and not to their pairs.
+ * A breadth-first search from one operation to earlier or to later ones. A step to any operation of the same
+ * session counts as one link. The time is linear in the number of operations.
  */
-export class Search {
-  readonly #graph: Graph;
-  readonly #direction: Direction;
+export class GraphSearch {
+  readonly #graph: OrderGraph;
+  readonly #direction: SearchDirection;
   readonly #withInferred: boolean;
   /**
    * For each operation found: its predecessor in the search, the kind of edge, and its distance from the
@@ -28,12 +28,17 @@ export class Search {
   /** The frontier to expand runs from `taken` to just before `found`. */
   #taken = 0;
   #found = 0;
-  /** For each session, the boundary of the operations found: all before it, or all from it on. */
+  /** For each session, how far the search has got: it has found all operations before this, or from it on. */
   readonly #edge: Int32Array;
   #hasFoundFinals = false;
 
   /** `withInferred` makes a backward search follow the inferred orders as well as happens-before. */
-  constructor(graph: Graph, origin: number, direction: Direction, { withInferred = false } = {}) {
+  constructor(
+    graph: OrderGraph,
+    origin: number,
+    direction: SearchDirection,
+    { withInferred = false } = {},
+  ) {
     const { start } = graph.layout;
     this.#graph = graph;
     this.#direction = direction;
@@ -100,6 +105,7 @@ export class Search {
   #widenSessionsBack(operation: number): void {
     const { layout } = this.#graph;
     if (!this.#graph.isOperation(operation)) return;
+
     const session = at(layout.session, operation);
     if (!layout.isFinal(operation)) {
       this.#widenSessionBack(session, operation, operation);
@@ -112,7 +118,8 @@ export class Search {
 
   #widenSessionBack(session: number, end: number, operation: number): void {
     for (let earlier = at(this.#edge, session); earlier < end; earlier++) {
-      if (!isUnknown(at(this.#graph.layout.code, earlier))) this.#find(earlier, operation, sessionEdge);
+      if (!hasUnknownOutcome(at(this.#graph.layout.code, earlier)))
+        this.#find(earlier, operation, sessionEdge);
     }
     this.#edge[session] = Math.max(end, at(this.#edge, session));
   }
@@ -121,7 +128,7 @@ export class Search {
     const { layout } = this.#graph;
     const isOperation = this.#graph.isOperation(operation);
     if (isOperation && layout.isFinal(operation)) return;
-    if (isOperation && !isUnknown(at(layout.code, operation))) this.#widenSessionOn(operation);
+    if (isOperation && !hasUnknownOutcome(at(layout.code, operation))) this.#widenSessionOn(operation);
     for (const read of this.#graph.readersOf(operation)) this.#find(read, operation, readEdge);
   }
 
@@ -132,6 +139,7 @@ export class Search {
     const end = at(this.#edge, session);
     for (let later = operation + 1; later < end; later++) this.#find(later, operation, sessionEdge);
     this.#edge[session] = Math.min(operation + 1, end);
+
     if (this.#hasFoundFinals) return;
     for (let read = at(start, sessionCount); read < count; read++) this.#find(read, operation, sessionEdge);
     this.#hasFoundFinals = true;

@@ -1,15 +1,15 @@
 import { code } from './operation.ts';
-import type { Mark, Recorder } from './recorder.ts';
+import type { HistoryRecorder, Mark } from './recorder.ts';
 
 /** A write whose response was lost is `unknown`: it may take effect at any time, or never. */
 export type Outcome = 'acknowledged' | 'unknown';
 
 /** One client's operations in order: each begins after the previous one has completed or timed out. */
 export class CausalSession implements FinalState {
-  readonly #recorder: Recorder;
+  readonly #recorder: HistoryRecorder;
   readonly #number: number;
 
-  constructor(recorder: Recorder, number: number) {
+  constructor(recorder: HistoryRecorder, number: number) {
     this.#recorder = recorder;
     this.#number = number;
   }

@@ -1,6 +1,6 @@
-import { grouping } from './grouping.ts';
+import { groupIndexes } from './grouping.ts';
 import { at, none } from './ints.ts';
-import type { Layout } from './layout.ts';
+import type { HistoryLayout } from './layout.ts';
 
 /**
  * Groups writes into runs, one for each key and session in which they are visible, in session order. Only the
@@ -24,22 +24,29 @@ export class VisibleWrites {
    * @param where The operations at which the writes can be seen, ascending. They give key and session.
    * @param source If they are reads, the write that each saw. Without it, they are the writes themselves.
    */
-  constructor(layout: Layout, where: Int32Array, source?: Int32Array) {
+  constructor(layout: HistoryLayout, where: Int32Array, source?: Int32Array) {
     const keys = where.map((operation) => at(layout.key, operation));
-    this.where = grouping(keys, layout.keyCount).order.map((index) => at(where, index));
+    this.where = groupIndexes(keys, layout.keyCount).order.map((index) => at(where, index));
     this.writes = source === undefined ? this.where : this.where.map((read) => at(source, read));
+
     this.first = new Int32Array(layout.keyCount + 1);
     const start: number[] = [];
     let key = none;
     let session = none;
+
     for (const [place, operation] of this.where.entries()) {
       const isSameKey = key === at(layout.key, operation);
       if (isSameKey && session === at(layout.session, operation)) continue;
-      while (key < at(layout.key, operation)) this.first[++key] = start.length;
+
+      while (key < at(layout.key, operation)) {
+        key++;
+        this.first[key] = start.length;
+      }
       session = at(layout.session, operation);
       start.push(place);
     }
-    while (key < layout.keyCount) this.first[++key] = start.length;
+    this.first.fill(start.length, key + 1);
+
     this.session = Int32Array.from(start, (place) => at(layout.session, at(this.where, place)));
     this.start = Int32Array.from([...start, where.length]);
     this.#cursor = new Int32Array(start.length);

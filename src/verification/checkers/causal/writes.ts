@@ -1,29 +1,29 @@
 import { at, none } from './ints.ts';
-import type { Layout } from './layout.ts';
-import { code, isRead, isUnknown } from './operation.ts';
+import type { HistoryLayout } from './layout.ts';
+import { code, hasUnknownOutcome, isRead } from './operation.ts';
 import { VisibleWrites } from './visible.ts';
 
 /** The acknowledged writes, which are visible from their place in their session. */
-export function acknowledgedWrites(layout: Layout): VisibleWrites {
+export function acknowledgedWrites(layout: HistoryLayout): VisibleWrites {
   const isSeen = (operation: number): boolean =>
-    !isRead(at(layout.code, operation)) && !isUnknown(at(layout.code, operation));
+    !isRead(at(layout.code, operation)) && !hasUnknownOutcome(at(layout.code, operation));
   return new VisibleWrites(layout, layout.filter(isSeen));
 }
 
 /** The unknown writes, which are visible only where they were read. */
-export function unknownWrites(layout: Layout, source: Int32Array): VisibleWrites {
+export function unknownWrites(layout: HistoryLayout, source: Int32Array): VisibleWrites {
   const readAt = layout.filter((operation) => {
     const write = at(source, operation);
-    const isSeen = write !== none && write < layout.count && isUnknown(at(layout.code, write));
+    const isSeen = write !== none && write < layout.count && hasUnknownOutcome(at(layout.code, write));
     return isSeen && !layout.isFinal(operation);
   });
   return new VisibleWrites(layout, readAt, source);
 }
 
-export type Deletes = ReturnType<typeof deletesOf>;
+export type DeleteIndex = ReturnType<typeof deletesOf>;
 
 /** Returns the acknowledged deletes, and the unknown ones by key. */
-export function deletesOf(layout: Layout) {
+export function deletesOf(layout: HistoryLayout) {
   const ofKind = (kind: number) => layout.filter((operation) => at(layout.code, operation) === kind);
   return {
     acknowledged: new VisibleWrites(layout, ofKind(code.delete)),

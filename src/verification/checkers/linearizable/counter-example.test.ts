@@ -3,7 +3,7 @@ import { type CounterExample, counterExample } from './counter-example.ts';
 import { type RegisterInput, type RegisterOutput, registerModel } from './models/register.ts';
 import { ticketModel } from './models/tickets.ts';
 import type { TimedOperation } from './operation.ts';
-import { Search } from './search.ts';
+import { LinearizationSearch } from './search.ts';
 import { parseDrawnHistory, parseRegisterCall } from './testing/drawn.ts';
 import { models, randomHistory, randomRegister } from './testing/random-history.ts';
 import { isLinearizable } from './testing/reference.ts';
@@ -96,7 +96,7 @@ it('prints an operation of the longest linearization without a response that con
     answer: { returnMs, output },
   });
   const history = [buy('a', 0, 5, 1), buy('b', 1, 2, 0), buy('c', 6, 7, 2), buy('d', 8, 9, 2)];
-  const search = new Search(ticketModel(), history);
+  const search = new LinearizationSearch(ticketModel(), history);
   search.run(Number.POSITIVE_INFINITY);
   expect(counterExample(ticketModel(), history, search.best).lines.slice(-2)).toEqual([
     'The longest order that fits: a buy, b buy, c buy -> 2. Then the next number is 3.',
@@ -121,7 +121,7 @@ function told(picture: string): readonly string[] {
 function toldOf(
   history: readonly TimedOperation<RegisterInput, RegisterOutput>[],
 ): CounterExample<RegisterInput, RegisterOutput> {
-  const search = new Search(registerModel(), history);
+  const search = new LinearizationSearch(registerModel(), history);
   expect(search.run(Number.POSITIVE_INFINITY)).toBe('not-linearizable');
   return counterExample(registerModel(), history, search.best);
 }

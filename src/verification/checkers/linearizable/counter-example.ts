@@ -2,7 +2,7 @@ import { drawOperations, truncateText } from './diagram.ts';
 import { limits } from './limits.ts';
 import type { Model } from './model.ts';
 import type { TimedOperation } from './operation.ts';
-import { asPending, type Core, CounterExampleShrinker, stuckOperationOf } from './shrink.ts';
+import { asPending, CounterExampleShrinker, stuckOperationOf, type UnsatisfiableCore } from './shrink.ts';
 
 export interface CounterExample<Input, Output> {
   /** A few operations that are not linearizable, in the order of their calls. */
@@ -29,25 +29,29 @@ export function counterExample<State, Input, Output>(
   const shown = explained.size <= limits.drawnMax ? explained : core.kept;
   const operations = [...shown].sort((one, other) => one.callMs - other.callMs);
   const stuck = stuckOperationOf(core);
+
   const nameOf = ({ client, input, answer }: TimedOperation<Input, Output>): string =>
     `${truncateText(client)} ${truncateText(model.describe(input, answer))}`;
   const drawn = operations.slice(-limits.drawnMax);
   const { order, state } = replay(model, core);
-  const lines = [
-    headline(operations.length, part.length - operations.length),
-    ...(drawn.length < operations.length ? [`  The last ${drawn.length}:`] : []),
-    ...drawOperations(drawn, ({ input, answer }) => model.describe(input, answer)).map(
-      (line) => `  ${line}`,
-    ),
-    fits(order.slice(-limits.namedMax - 1).map(nameOf), truncateText(model.describeState(state))),
-    `${nameOf(stuck)} cannot be placed.`,
-  ];
+
+  const lines = [headline(operations.length, part.length - operations.length)];
+  if (drawn.length < operations.length) lines.push(`  The last ${drawn.length}:`);
+
+  const diagram = drawOperations(drawn, ({ input, answer }) => model.describe(input, answer));
+  for (const line of diagram) lines.push(`  ${line}`);
+
+  const lastNames = order.slice(-limits.namedMax - 1).map(nameOf);
+  lines.push(fits(lastNames, truncateText(model.describeState(state))));
+  lines.push(`${nameOf(stuck)} cannot be placed.`);
+
   return { operations, prefix: core.best, stuck, lines };
 }
 
 function headline(count: number, others: number): string {
   const which = count === 1 ? 'this operation' : `these ${count} operations`;
-  const rest = others === 0 ? '' : `, whatever became of the other ${others === 1 ? 'one' : others}`;
+  const otherCount = others === 1 ? 'one' : others;
+  const rest = others === 0 ? '' : `, whatever became of the other ${otherCount}`;
   return `No order explains ${which}${rest}.`;
 }
 
@@ -63,7 +67,7 @@ function fits(names: readonly string[], state: string): string {
  */
 function replay<State, Input, Output>(
   model: Model<State, Input, Output>,
-  { best, kept }: Core<Input, Output>,
+  { best, kept }: UnsatisfiableCore<Input, Output>,
 ): { readonly order: readonly TimedOperation<Input, Output>[]; readonly state: State } {
   const order: TimedOperation<Input, Output>[] = [];
   let state = model.initial();

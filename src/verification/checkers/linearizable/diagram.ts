@@ -18,8 +18,10 @@ export function drawOperations<Drawn extends Operation>(
 ): readonly string[] {
   const texts = new Map(operations.map((operation) => [operation, truncateText(describe(operation))]));
   const textOf = (operation: Operation): string => must(texts.get(operation as Drawn), 'a text');
+
   const margin = Math.max(...operations.map(({ client }) => truncateText(client).length), 'ms'.length) + 2;
   const columns = columnsOf(operations, textOf);
+
   const lines = Map.groupBy(operations, ({ client }) => client);
   const rows = [...lines].flatMap(([client, own]) =>
     rowsOf(own).map((row) =>
@@ -29,9 +31,11 @@ export function drawOperations<Drawn extends Operation>(
       ),
     ),
   );
+
   const times = [...columns].map(([atMs, column]) => ({ column, text: `${atMs}` }));
   const all = [line('ms', times), ...rows];
-  return all.some((each) => each.length > limits.diagramColumnsMax) ? list(operations, textOf) : all;
+  const isTooWide = all.some((each) => each.length > limits.diagramColumnsMax);
+  return isTooWide ? list(operations, textOf) : all;
 
   function line(name: string, parts: readonly { column: number; text: string }[]): string {
     return parts.reduce((text, part) => text.padEnd(margin + part.column) + part.text, name);
@@ -55,6 +59,7 @@ function columnsOf(
     const needed = ends.map((each) => must(columns.get(each.callMs), 'a column') + textOf(each).length + 3);
     const column = Math.max(next, ...needed);
     columns.set(atMs, column);
+
     const moments = operations.filter(({ callMs, answer }) => callMs === atMs && answer?.returnMs === atMs);
     next = column + Math.max(`${atMs}`.length + 2, ...moments.map((each) => textOf(each).length + 4));
   }

@@ -30,12 +30,14 @@ export class EntryList {
     this.#returnOf = new Int32Array(this.#end + 1).fill(none);
     this.#operationOf = new Int32Array(this.#end + 1).fill(none);
     this.#callOf = new Int32Array(operations.length);
+
     let last = 0;
     for (const [index, { operation, isReturn }] of events.entries()) {
       const entry = index + 1;
       this.#operationOf[entry] = operation;
       if (isReturn) this.#returnOf[at(this.#callOf, operation)] = entry;
       else this.#callOf[operation] = entry;
+
       if (operations[operation]?.answer === undefined) continue;
       this.#link(last, entry);
       last = entry;

@@ -12,7 +12,7 @@ export const limits = {
    * repeat work.
    */
   memoBytesMax: 1 << 28,
-  /** The overhead of a remembered configuration, besides its characters. */
+  /** The bytes that are counted for each remembered configuration, besides its characters. */
   memoEntryBytes: 64,
   /**
    * Window sizes: a counter-example is first sought among this many operations before the one that cannot be

@@ -21,14 +21,14 @@ export interface Model<State, Input, Output> {
   /** Returns the next state, or undefined if the object could not have given this output in this state. */
   step(state: State, input: Input, known: KnownOutput<Output>): State | undefined;
   effect(input: Input, known: KnownOutput<Output>): Effect;
-  /** Equal for equal states only. */
+  /** A string that identifies the state: two states have the same key only if they are equal. */
   stateKey(state: State): string;
-  /** Equal only for inputs that have the same effect in every state when their outputs are unknown. */
+  /** Two inputs may have the same key only if, with unknown outputs, they act alike in every state. */
   inputKey(input: Input): string;
   /**
-   * Parts that do not touch each other, such as those of different keys: the history is linearizable if and
-   * only if each part is by itself, from the initial state on (Herlihy and Wing, theorem 1; Horn and
-   * Kroening, 2015).
+   * Splits the history into independent parts, such as one for each key. The history is linearizable if and
+   * only if each part is, starting from the initial state (Herlihy and Wing, theorem 1; Horn and Kroening,
+   * 2015).
    */
   partition(
     history: readonly TimedOperation<Input, Output>[],

@@ -4,14 +4,15 @@ import type { TimedOperation } from './operation.ts';
 import type { PendingOperations } from './pending.ts';
 
 /**
- * Determines which pending operations could explain the results of waiting ones. If all pending operations
- * overwrite, their resulting states are fixed, so the responses that each could explain are computed once.
+ * Determines which pending operations (those without a response) could explain the results of the operations
+ * that are waiting to be placed. If all pending operations overwrite, their resulting states are fixed, so
+ * the responses that each could explain are computed once.
  */
 export class PendingDependencies<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #operations: readonly TimedOperation<Input, Output>[];
   readonly #all: readonly number[];
-  /** The state each group leads to; undefined when one of them does not overwrite. */
+  /** The state that each group leads to. It is undefined unless every group overwrites. */
   readonly #written: readonly State[] | undefined;
   /** For each operation queried so far, the groups that could explain it. */
   readonly #explaining = new Map<number, readonly number[]>();
@@ -24,6 +25,7 @@ export class PendingDependencies<State, Input, Output> {
   ) {
     this.#model = model;
     this.#operations = operations;
+
     this.#all = Array.from({ length: pending.groupCount }, (_, group) => group);
     const inputs = this.#all.map((group) => this.#at(must(pending.nextOf(group), 'one of a group')).input);
     if (inputs.every((input) => model.effect(input, undefined) === 'overwrites')) {
@@ -47,6 +49,7 @@ export class PendingDependencies<State, Input, Output> {
   #explainingOf(operation: number): readonly number[] {
     const known = this.#explaining.get(operation);
     if (known !== undefined) return known;
+
     const { input, answer } = this.#at(operation);
     const written = must(this.#written, 'what is written');
     this.#steps += this.#all.length;

@@ -21,7 +21,7 @@ export interface TimedOperation<Input, Output> {
 }
 
 /** Throws `invalid_argument` for impossible times, and `resource_exhausted` for too many operations. */
-export function validate(history: readonly TimedOperation<unknown, unknown>[]): void {
+export function validateOperations(history: readonly TimedOperation<unknown, unknown>[]): void {
   if (history.length > limits.operationsMax) {
     const sentence = `A history has at most ${limits.operationsMax} operations.`;
     throw new HoldfastError('resource_exhausted', sentence);

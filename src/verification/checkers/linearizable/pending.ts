@@ -46,13 +46,16 @@ export class PendingOperations<Input, Output> {
   }
 
   take(group: number): void {
-    if (this.#group(group).taken++ > 0) return;
+    this.#group(group).taken++;
+    if (this.#group(group).taken > 1) return;
+
     const after = this.#begun.findIndex((other) => other > group);
     this.#begun.splice(after < 0 ? this.#begun.length : after, 0, group);
   }
 
   giveBack(group: number): void {
-    if (--this.#group(group).taken === 0) this.#begun.splice(this.#begun.indexOf(group), 1);
+    this.#group(group).taken--;
+    if (this.#group(group).taken === 0) this.#begun.splice(this.#begun.indexOf(group), 1);
   }
 
   /** Encodes how many operations of each group have been placed. */

@@ -1,15 +1,15 @@
 import { must } from '../../../foundation/std/index.ts';
 import { none } from '../causal/ints.ts';
 import { EntryList } from './entries.ts';
-import { Memo } from './memo.ts';
+import { ConfigurationMemo } from './memo.ts';
 import type { Effect, Model } from './model.ts';
 import { PendingDependencies } from './needs.ts';
 import type { TimedOperation } from './operation.ts';
 import { PendingOperations } from './pending.ts';
 
-export type Finding = 'linearizable' | 'not-linearizable' | 'undecided';
+export type SearchResult = 'linearizable' | 'not-linearizable' | 'undecided';
 
-/** An operation in its place in the order that is tried. */
+/** One step of the search: an operation that has been appended to the order being tried. */
 interface Move<State> {
   readonly operation: number;
   /** The group of an operation without a response, or else `none`. */
@@ -21,9 +21,9 @@ interface Move<State> {
 }
 
 /**
- * Looks for an order of the operations of one part that an atomic object could have done them in, each
- * between its call and its return: Wing and Gong's depth-first search (1993) with Lowe's memo of the
- * configurations met, the set of placed operations and the state (2017), as Porcupine has it (Athalye 2017).
+ * Looks for an order in which an atomic object could have executed the operations, each between its call and
+ * its return. This is Wing and Gong's depth-first search (1993) with Lowe's memo (2017), as in Porcupine
+ * (Athalye, 2017). The memo holds the configurations visited: the set of placed operations, and the state.
  * Two optimisations of our own save work without changing the result:
  *
  * - An operation that only observes is placed as soon as it fits: it could be moved there from any later
@@ -31,14 +31,14 @@ interface Move<State> {
  * - An operation without a response is placed only if its effect is needed: never where it leaves the state
  *   as it is, right before an overwrite, or where no waiting operation could need it.
  */
-export class Search<State, Input, Output> {
+export class LinearizationSearch<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #operations: readonly TimedOperation<Input, Output>[];
   readonly #effects: readonly Effect[];
   readonly #list: EntryList;
   readonly #pending: PendingOperations<Input, Output>;
   readonly #needs: PendingDependencies<State, Input, Output>;
-  readonly #memo = new Memo();
+  readonly #memo = new ConfigurationMemo();
   readonly #moves: Move<State>[] = [];
   #state: State;
   #key: string;
@@ -76,7 +76,7 @@ export class Search<State, Input, Output> {
     return this.#best.slice(0, last + 1).map(({ operation }) => operation);
   }
 
-  run(stepsMax: number): Finding {
+  run(stepsMax: number): SearchResult {
     while (!this.#list.isEmpty) {
       if (this.steps > stepsMax) return 'undecided';
       if (!this.#advance() && !this.#backtrack()) return 'not-linearizable';
@@ -89,8 +89,10 @@ export class Search<State, Input, Output> {
     for (; this.#list.isCall(this.#cursor); this.#cursor = this.#list.after(this.#cursor)) {
       if (this.#try(this.#list.operationOf(this.#cursor), none)) return true;
     }
+
     for (const group of this.#needs.groupsFor(this.#waiting())) {
       if (group < this.#group) continue;
+
       this.#group = group;
       const operation = this.#pending.nextOf(group);
       const isCalled = operation !== undefined && this.#list.callOf(operation) < this.#cursor;
@@ -105,18 +107,23 @@ export class Search<State, Input, Output> {
     const isRedundant = effect === 'overwrites' && (this.#moves.at(-1)?.group ?? none) !== none;
     // An operation that only observes would have been placed already.
     if (effect === 'observes' || isRedundant) return false;
+
     this.#steps++;
     const state = this.#model.step(this.#state, input, answer);
     if (state === undefined) return false;
+
     const key = this.#model.stateKey(state);
     if (group !== none && key === this.#key) return false;
+
     const cursor = this.#cursor;
     const groupBefore = this.#group;
+
     this.#push(operation, group, false);
     this.#state = state;
     this.#key = key;
     this.#settle();
     if (this.#list.isEmpty || this.#memo.isNew(this.#configuration())) return true;
+
     this.#undo();
     this.#cursor = cursor;
     this.#group = groupBefore;
@@ -140,10 +147,12 @@ export class Search<State, Input, Output> {
     for (; this.#list.isCall(entry); entry = this.#list.after(entry)) {
       const operation = this.#list.operationOf(entry);
       if (this.#effectOf(operation) !== 'observes') continue;
+
       const { input, answer } = this.#at(operation);
       this.#steps++;
       if (this.#model.step(this.#state, input, answer) !== undefined) this.#push(operation, none, true);
     }
+
     this.#cursor = this.#list.first;
     this.#group = 0;
   }
@@ -154,6 +163,7 @@ export class Search<State, Input, Output> {
   #backtrack(): boolean {
     const move = this.#undo();
     if (move === undefined) return false;
+
     const { operation, group } = move;
     this.#cursor = this.#list.first;
     this.#group = 0;
@@ -170,10 +180,12 @@ export class Search<State, Input, Output> {
     if (group === none) {
       this.#list.lift(operation);
       this.#placed++;
-    } else this.#pending.take(group);
+    } else {
+      this.#pending.take(group);
+    }
   }
 
-  /** Takes back the last choice and what followed from it; undefined when there was none. */
+  /** Undoes the last choice and the forced moves after it. Returns undefined if there was no choice. */
   #undo(): Move<State> | undefined {
     this.#keepBest();
     for (;;) {
@@ -182,16 +194,20 @@ export class Search<State, Input, Output> {
       if (move.group === none) {
         this.#list.unlift(move.operation);
         this.#placed--;
-      } else this.#pending.giveBack(move.group);
+      } else {
+        this.#pending.giveBack(move.group);
+      }
+
       this.#asBest = Math.min(this.#asBest, this.#moves.length);
       if (move.isForced) continue;
+
       this.#state = move.before;
       this.#key = move.keyBefore;
       return move;
     }
   }
 
-  /** Keeps the longest order; only what differs is copied. */
+  /** Saves the current order if it is the longest so far, copying only the moves that differ. */
   #keepBest(): void {
     if (this.#placed <= this.#bestPlaced) return;
     this.#bestPlaced = this.#placed;

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
 import type { Model } from './model.ts';
 import type { TimedOperation } from './operation.ts';
-import { Search } from './search.ts';
+import { LinearizationSearch } from './search.ts';
 import { asPending, CounterExampleShrinker } from './shrink.ts';
 import type { AtomicObject } from './testing/atomic-object.ts';
 import {
@@ -30,7 +30,7 @@ function holds<State, Input, Output>(
   let wrong = 0;
   for (let seed = 0; seed < seeds; seed++) {
     for (const part of model.partition(randomHistory(seed, objectOf))) {
-      const search = new Search(model, part);
+      const search = new LinearizationSearch(model, part);
       if (search.run(Number.POSITIVE_INFINITY) !== 'not-linearizable') continue;
       wrong++;
       check(model, part, search.best, `randomHistory(${seed}, ${name})`);

@@ -2,10 +2,10 @@ import { must } from '../../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 import type { Model } from './model.ts';
 import type { TimedOperation } from './operation.ts';
-import { Search } from './search.ts';
+import { LinearizationSearch } from './search.ts';
 
 /** Operations that fit no order, whatever the outcome of the part's other operations. */
-export interface Core<Input, Output> {
+export interface UnsatisfiableCore<Input, Output> {
   readonly kept: ReadonlySet<TimedOperation<Input, Output>>;
   /** The longest valid order of the kept operations, including the pending operations that it needs. */
   readonly best: readonly TimedOperation<Input, Output>[];
@@ -14,13 +14,13 @@ export interface Core<Input, Output> {
 /**
  * Finds a few operations that show why a part is not linearizable. Removing an operation could make a correct
  * history incorrect: a read would return a value that was never written. So it is treated as pending instead:
- * it may have taken effect at any time after its call, or never. A linearizable history stays so, and one
- * that still is not proves that the whole is not. The result is minimal, unless the steps run out first.
+ * it may have taken effect at any time after its call, or never. That keeps a linearizable history
+ * linearizable, so any violation that remains is real. The result is minimal, unless the steps run out first.
  */
 export class CounterExampleShrinker<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #part: readonly TimedOperation<Input, Output>[];
-  #core: Core<Input, Output>;
+  #core: UnsatisfiableCore<Input, Output>;
   #stepsLeft: number = limits.shrinkStepsMax;
 
   /** @param best The longest order that the search of the part found. */
@@ -34,7 +34,7 @@ export class CounterExampleShrinker<State, Input, Output> {
     this.#core = this.#coreOf(part, best);
   }
 
-  run(): Core<Input, Output> {
+  run(): UnsatisfiableCore<Input, Output> {
     this.#narrow();
     // Read-only operations are removed first, because pending operations then have fewer results to explain.
     this.#minimize(({ input, answer }) => this.#model.effect(input, answer) === 'observes');
@@ -66,6 +66,7 @@ export class CounterExampleShrinker<State, Input, Output> {
         if (this.#isWrong(fewer)) selected = selected.filter((operation) => !chunk.has(operation));
         else start += size;
       }
+
       if (size > 1) size >>= 1;
       else if (selected.length === before) break;
     }
@@ -73,21 +74,27 @@ export class CounterExampleShrinker<State, Input, Output> {
 
   /** Whether these operations fit no order when the others are pending. If so, they become the core. */
   #isWrong(operations: readonly TimedOperation<Input, Output>[]): boolean {
-    // Each try looks at the whole part.
+    // Setting up a search takes time in proportion to the whole part, so that is charged too.
     this.#stepsLeft -= this.#part.length;
+
     const kept = new Set(operations);
-    const search = new Search(
+    const search = new LinearizationSearch(
       this.#model,
       this.#part.map((operation) => (kept.has(operation) ? operation : asPending(operation))),
     );
+
     const finding = search.run(this.#stepsLeft * limits.shrinkTryShare);
     this.#stepsLeft -= search.steps;
+
     if (finding !== 'not-linearizable') return false;
     this.#core = this.#coreOf(operations, search.best);
     return true;
   }
 
-  #coreOf(kept: readonly TimedOperation<Input, Output>[], best: readonly number[]): Core<Input, Output> {
+  #coreOf(
+    kept: readonly TimedOperation<Input, Output>[],
+    best: readonly number[],
+  ): UnsatisfiableCore<Input, Output> {
     return {
       kept: new Set(kept),
       best: best.map((index) => must(this.#part[index], 'an operation')),
@@ -99,7 +106,7 @@ export class CounterExampleShrinker<State, Input, Output> {
 export function stuckOperationOf<Input, Output>({
   kept,
   best,
-}: Core<Input, Output>): TimedOperation<Input, Output> {
+}: UnsatisfiableCore<Input, Output>): TimedOperation<Input, Output> {
   const returnOf = ({ answer }: TimedOperation<Input, Output>): number =>
     must(answer, 'an answer').returnMs;
   const placed = new Set(best);

@@ -1,7 +1,7 @@
 import { findDuplicateNumber, findWrongContent } from './contents.ts';
 import { agreedLog } from './finals.ts';
 import { type LogHistory, validateHistory } from './history.ts';
-import { marksOf } from './marks.ts';
+import { observationsOf } from './observations.ts';
 import { findRealTimeViolation } from './real-time.ts';
 import { findUnexplainedEntry } from './unexplained.ts';
 import type { LogViolation } from './violation.ts';
@@ -26,15 +26,17 @@ export interface LogCheckOptions {
 export function checkLog(history: LogHistory, options: LogCheckOptions = {}): LogVerdict {
   const { firstNumber = 0, isForeign = () => false } = options;
   validateHistory(history);
+
   const log = agreedLog(history.finals);
   if (log !== undefined && 'kind' in log) return { ok: false, violation: log };
-  const marks = marksOf(history);
+
+  const observations = observationsOf(history);
   const violation =
-    findDuplicateNumber(marks) ??
-    findWrongContent(marks, log) ??
-    findRealTimeViolation(marks, firstNumber) ??
+    findDuplicateNumber(observations) ??
+    findWrongContent(observations, log) ??
+    findRealTimeViolation(observations, firstNumber) ??
     (log === undefined
       ? undefined
-      : findUnexplainedEntry(history.appends, marks, log, { firstNumber, isForeign }));
+      : findUnexplainedEntry(history.appends, observations, log, { firstNumber, isForeign }));
   return violation === undefined ? { ok: true } : { ok: false, violation };
 }

@@ -1,17 +1,17 @@
 import type { LogEntry } from './history.ts';
-import { isAppend, type Mark } from './marks.ts';
+import { type EntryObservation, isAppend } from './observations.ts';
 import { type LogViolation, quoted, violation } from './violation.ts';
 
-/** Checks that no number was assigned twice. Here and below, `marks` are sorted by number. */
-export function findDuplicateNumber(marks: readonly Mark[]): LogViolation | undefined {
-  let last: Mark | undefined;
-  for (const mark of marks) {
-    if (!isAppend(mark)) continue;
-    if (last?.number === mark.number) {
-      const both = [last.operation, mark.operation];
-      return violation('doubled', `Number ${mark.number} was given twice.`, both);
+/** Checks that no number was assigned twice. `observations` must be sorted by number. */
+export function findDuplicateNumber(observations: readonly EntryObservation[]): LogViolation | undefined {
+  let last: EntryObservation | undefined;
+  for (const observation of observations) {
+    if (!isAppend(observation)) continue;
+    if (last?.number === observation.number) {
+      const both = [last.operation, observation.operation];
+      return violation('doubled', `Number ${observation.number} was given twice.`, both);
     }
-    last = mark;
+    last = observation;
   }
   return undefined;
 }
@@ -21,29 +21,32 @@ export function findDuplicateNumber(marks: readonly Mark[]): LogViolation | unde
  * compared with each other.
  */
 export function findWrongContent(
-  marks: readonly Mark[],
+  observations: readonly EntryObservation[],
   log: readonly LogEntry[] | undefined,
 ): LogViolation | undefined {
-  let reported: Mark | undefined;
-  for (const mark of marks) {
-    if (mark.content === null) continue;
+  let reported: EntryObservation | undefined;
+  for (const observation of observations) {
+    if (observation.content === null) continue;
     if (log !== undefined) {
-      const wrong = wrongIn(log, mark);
+      const wrong = wrongIn(log, observation);
       if (wrong !== undefined) return wrong;
-    } else if (reported?.number === mark.number && reported.content !== mark.content) {
-      const both = [reported.operation, mark.operation];
+    } else if (reported?.number === observation.number && reported.content !== observation.content) {
+      const both = [reported.operation, observation.operation];
       return violation(
         'altered',
-        `Two clients received different results for number ${mark.number}.`,
+        `Two clients received different results for number ${observation.number}.`,
         both,
       );
     }
-    reported = mark;
+    reported = observation;
   }
   return undefined;
 }
 
-function wrongIn(log: readonly LogEntry[], { number, content, operation }: Mark): LogViolation | undefined {
+function wrongIn(
+  log: readonly LogEntry[],
+  { number, content, operation }: EntryObservation,
+): LogViolation | undefined {
   const entry = log[number];
   if (entry === undefined) {
     const end = log.length === 0 ? 'is empty' : `ends with ${log.length - 1}`;

@@ -3,11 +3,12 @@ import { type LogViolation, quoted, violation } from './violation.ts';
 
 /** Returns the longest of the replicas' logs if they agree, or else the violation. */
 export function agreedLog(finals: readonly FinalLog[]): readonly LogEntry[] | undefined | LogViolation {
-  const longest = finals.reduce<FinalLog | undefined>(
-    (best, each) => (best === undefined || each.entries.length > best.entries.length ? each : best),
-    undefined,
-  );
+  let longest: FinalLog | undefined;
+  for (const final of finals) {
+    if (longest === undefined || final.entries.length > longest.entries.length) longest = final;
+  }
   if (longest === undefined) return undefined;
+
   for (const final of finals) {
     const wrong = gapIn(final) ?? differing(final, longest);
     if (wrong !== undefined) return wrong;
@@ -19,6 +20,7 @@ function gapIn({ replica, entries }: FinalLog): LogViolation | undefined {
   const index = entries.findIndex(({ number }, place) => number !== place);
   const found = entries[index];
   if (found === undefined) return undefined;
+
   const place = index === 0 ? 'at the beginning' : `behind ${entries[index - 1]?.number}`;
   return violation('gap', `${replica} has number ${found.number} ${place}, where ${index} belongs.`);
 }
@@ -26,10 +28,12 @@ function gapIn({ replica, entries }: FinalLog): LogViolation | undefined {
 function differing(one: FinalLog, longest: FinalLog): LogViolation | undefined {
   const index = one.entries.findIndex(({ content }, place) => content !== longest.entries[place]?.content);
   if (index >= 0) {
-    const [here, there] = [one, longest].map(({ entries }) => quoted(entries[index]?.content ?? ''));
+    const here = quoted(one.entries[index]?.content ?? '');
+    const there = quoted(longest.entries[index]?.content ?? '');
     const sentence = `Number ${index} is ${here} at ${one.replica} and ${there} at ${longest.replica}.`;
     return violation('diverged', sentence);
   }
+
   if (one.entries.length === longest.entries.length) return undefined;
   const has = one.entries.length;
   const all = longest.entries.length;

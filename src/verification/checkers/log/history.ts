@@ -1,5 +1,5 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { type TimedOperation, validate } from '../linearizable/operation.ts';
+import { type TimedOperation, validateOperations } from '../linearizable/operation.ts';
 import { limits } from './limits.ts';
 
 /**
@@ -39,6 +39,6 @@ export function validateHistory({ appends, reads }: LogHistory): void {
     const sentence = `A history of a log has at most ${limits.operationsMax} operations.`;
     throw new HoldfastError('resource_exhausted', sentence);
   }
-  validate(appends);
-  validate(reads);
+  validateOperations(appends);
+  validateOperations(reads);
 }

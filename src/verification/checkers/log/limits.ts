@@ -2,6 +2,6 @@
 export const limits = {
   /** Appends and reads of a history. */
   operationsMax: 1 << 23,
-  /** Requests that are shown for an entry that none of them explains. */
+  /** The most appends that the report of an unexplained entry shows. */
   candidatesMax: 4,
 } as const;

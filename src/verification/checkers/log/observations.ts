@@ -1,8 +1,8 @@
 import type { LogHistory } from './history.ts';
 import type { DrawnOperation } from './violation.ts';
 
-/** One operation's evidence about a number: the entry there, and when it can have been appended. */
-export interface Mark {
+/** What one operation shows about a position of the log: its entry, and when that can have been appended. */
+export interface EntryObservation {
   readonly number: number;
   /** Null where the operation found nothing yet. */
   readonly content: string | null;
@@ -13,15 +13,16 @@ export interface Mark {
   readonly operation: DrawnOperation;
 }
 
-/** Returns the marks sorted by number. An operation without a number or a response leaves none. */
-export function marksOf({ appends, reads }: LogHistory): readonly Mark[] {
-  const marks: Mark[] = [];
+/** Returns the observations sorted by number. An operation without a number or a response has none. */
+export function observationsOf({ appends, reads }: LogHistory): readonly EntryObservation[] {
+  const observations: EntryObservation[] = [];
   for (const operation of appends) {
     const { callMs, input, answer } = operation;
     if (answer === undefined || answer.output === 'failed') continue;
     const times = { notBeforeMs: callMs, notAfterMs: answer.returnMs };
-    marks.push({ number: answer.output, content: input, ...times, operation });
+    observations.push({ number: answer.output, content: input, ...times, operation });
   }
+
   for (const operation of reads) {
     const { callMs, input, answer } = operation;
     if (answer === undefined) continue;
@@ -29,11 +30,12 @@ export function marksOf({ appends, reads }: LogHistory): readonly Mark[] {
       answer.output === null
         ? { notBeforeMs: callMs, notAfterMs: Number.POSITIVE_INFINITY }
         : { notBeforeMs: Number.NEGATIVE_INFINITY, notAfterMs: answer.returnMs };
-    marks.push({ number: input, content: answer.output, ...times, operation });
+    observations.push({ number: input, content: answer.output, ...times, operation });
   }
-  return marks.sort((one, other) => one.number - other.number);
+
+  return observations.sort((one, other) => one.number - other.number);
 }
 
-export function isAppend({ operation }: Mark): boolean {
+export function isAppend({ operation }: EntryObservation): boolean {
   return typeof operation.input === 'string';
 }

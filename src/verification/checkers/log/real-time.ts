@@ -1,44 +1,50 @@
-import { isAppend, type Mark } from './marks.ts';
+import { type EntryObservation, isAppend } from './observations.ts';
 import { type LogViolation, violation } from './violation.ts';
 
 /**
  * Checks that the numbers follow real time: no entry may provably have been appended after a higher one
- * existed. It takes one pass, tracking the latest entry so far. `marks` are sorted by number, and those below
- * `firstNumber` existed before the first operation.
+ * existed. It takes one pass, tracking the latest entry so far. `observations` are sorted by number, and
+ * entries below `firstNumber` existed before the first operation.
  */
 export function findRealTimeViolation(
-  marks: readonly Mark[],
+  observations: readonly EntryObservation[],
   firstNumber: number,
 ): LogViolation | undefined {
-  let latest: Mark | undefined;
+  let latest: EntryObservation | undefined;
   let next = 0;
-  for (const mark of marks) {
-    if (mark.number < firstNumber && mark.notBeforeMs > Number.NEGATIVE_INFINITY) {
-      return early(mark, firstNumber);
+  for (const observation of observations) {
+    if (observation.number < firstNumber && observation.notBeforeMs > Number.NEGATIVE_INFINITY) {
+      return early(observation, firstNumber);
     }
-    // All evidence about a number is collected before any of it is judged.
-    for (let each = marks[next]; each?.number === mark.number; each = marks[++next]) {
+
+    // All observations of one number are taken into account before any of them is checked.
+    while (observations[next]?.number === observation.number) {
+      const each = observations[next] as EntryObservation;
       if (latest === undefined || each.notBeforeMs > latest.notBeforeMs) latest = each;
+      next++;
     }
-    if (latest !== undefined && latest.notBeforeMs > mark.notAfterMs) return late(latest, mark);
+
+    if (latest !== undefined && latest.notBeforeMs > observation.notAfterMs)
+      return late(latest, observation);
   }
   return undefined;
 }
 
-function late(mark: Mark, known: Mark): LogViolation {
+function late(observation: EntryObservation, known: EntryObservation): LogViolation {
   const when = `by a call that began after ${known.number} was there`;
-  const sentence = isAppend(mark)
-    ? `Number ${mark.number} was got ${when}.`
-    : `Nothing was found at ${mark.number} ${when}.`;
-  return violation(kindOf(mark), sentence, [known.operation, mark.operation]);
+  const sentence = isAppend(observation)
+    ? `Number ${observation.number} was got ${when}.`
+    : `Nothing was found at ${observation.number} ${when}.`;
+  return violation(kindOf(observation), sentence, [known.operation, observation.operation]);
 }
 
-function early(mark: Mark, firstNumber: number): LogViolation {
-  const what = isAppend(mark) ? 'was given again' : 'was not found';
-  const sentence = `Number ${mark.number} ${what}: the log had ${firstNumber} entries at the beginning.`;
-  return violation(kindOf(mark), sentence, [mark.operation]);
+function early(observation: EntryObservation, firstNumber: number): LogViolation {
+  const what = isAppend(observation) ? 'was given again' : 'was not found';
+  const { number } = observation;
+  const sentence = `Number ${number} ${what}: the log had ${firstNumber} entries at the beginning.`;
+  return violation(kindOf(observation), sentence, [observation.operation]);
 }
 
-function kindOf(mark: Mark): 'reordered' | 'stale-read' {
-  return isAppend(mark) ? 'reordered' : 'stale-read';
+function kindOf(observation: EntryObservation): 'reordered' | 'stale-read' {
+  return isAppend(observation) ? 'reordered' : 'stale-read';
 }

@@ -1,6 +1,6 @@
 import type { Append, LogEntry } from './history.ts';
 import { limits } from './limits.ts';
-import { isAppend, type Mark } from './marks.ts';
+import { type EntryObservation, isAppend } from './observations.ts';
 import { type LogViolation, quoted, violation } from './violation.ts';
 
 /**
@@ -11,16 +11,18 @@ import { type LogViolation, quoted, violation } from './violation.ts';
  */
 export function findUnexplainedEntry(
   appends: readonly Append[],
-  marks: readonly Mark[],
+  observations: readonly EntryObservation[],
   log: readonly LogEntry[],
   { firstNumber, isForeign }: { firstNumber: number; isForeign: (content: string) => boolean },
 ): LogViolation | undefined {
-  const open = openEntries(marks, log, firstNumber).filter(({ content }) => !isForeign(content));
+  const open = openEntries(observations, log, firstNumber).filter(({ content }) => !isForeign(content));
   if (open.length === 0) return undefined;
+
   const waiting = Map.groupBy(
     appends.filter(({ answer }) => answer === undefined).sort((one, other) => one.callMs - other.callMs),
     ({ input }) => input,
   );
+
   const taken = new Map<string, number>();
   for (const { number, content, notAfterMs } of open) {
     const index = taken.get(content) ?? 0;
@@ -36,15 +38,24 @@ interface OpenEntry extends LogEntry {
   readonly notAfterMs: number;
 }
 
-function openEntries(marks: readonly Mark[], log: readonly LogEntry[], firstNumber: number): OpenEntry[] {
+function openEntries(
+  observations: readonly EntryObservation[],
+  log: readonly LogEntry[],
+  firstNumber: number,
+): OpenEntry[] {
   const open: OpenEntry[] = [];
   let notAfterMs = Number.POSITIVE_INFINITY;
-  let next = marks.length - 1;
+  let next = observations.length - 1;
+
   for (let number = log.length - 1; number >= firstNumber; number--) {
     let isGiven = false;
-    for (let mark = marks[next]; mark !== undefined && mark.number >= number; mark = marks[--next]) {
-      notAfterMs = Math.min(notAfterMs, mark.notAfterMs);
-      if (mark.number === number && isAppend(mark)) isGiven = true;
+    for (
+      let observation = observations[next];
+      observation !== undefined && observation.number >= number;
+      observation = observations[--next]
+    ) {
+      notAfterMs = Math.min(notAfterMs, observation.notAfterMs);
+      if (observation.number === number && isAppend(observation)) isGiven = true;
     }
     if (!isGiven) open.push({ number, content: log[number]?.content ?? '', notAfterMs });
   }
@@ -55,6 +66,7 @@ function because(appends: readonly Append[], number: number, content: string): L
   const what = `Number ${number} is ${quoted(content)}, which`;
   const matching = appends.filter(({ input }) => input === content);
   if (matching.length === 0) return violation('unexplained', `${what} no client requested.`);
+
   const shown = matching
     .toSorted((one, other) => rankOf(one) - rankOf(other))
     .slice(0, limits.candidatesMax);

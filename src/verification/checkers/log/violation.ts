@@ -25,7 +25,7 @@ export interface LogViolation {
   readonly lines: readonly string[];
 }
 
-/** An operation as it is drawn. */
+/** An operation that can appear in the diagram of a violation. */
 export type DrawnOperation = Append | NumberRead;
 
 export function violation(

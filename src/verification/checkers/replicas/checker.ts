@@ -2,11 +2,12 @@
  * Checks the replicas of a causal store from inside while they run. It receives each applied record and
  * collected tombstone, and their states from time to time. It checks the store's invariants:
  *
- * - dots are unique and gapless: a dot stands for the same record everywhere, and is applied after the one
- *   before it;
- * - what is applied is causally closed: nothing is applied before what it depends on;
- * - equal vectors mean equal states;
- * - a delete that was forgotten never returns: a replica that has applied it has nothing older for its key.
+ * - A dot (an origin and a sequence number) names the same record everywhere, and each origin's records are
+ *   applied in sequence, without gaps.
+ * - No record is applied before the records that it depends on.
+ * - Replicas with equal version vectors have equal states.
+ * - A deleted key never comes back: once its tombstone is collected, a replica that has applied the delete
+ *   has no older version of the key.
  *
  * It shares no code with the store: what it needs of the store is passed in.
  */
@@ -58,10 +59,12 @@ export class ReplicasChecker {
     if (before !== record.sequence - 1) {
       this.#broken(`${replica} applies ${name} behind ${before}`);
     }
+
     for (const dot of record.dependencies) {
       if (!state.covers(dot))
         this.#broken(`${replica} applies ${name} without ${dotName(dot)}, which it needs`);
     }
+
     const content = this.#contents.get(name);
     if (content === undefined) this.#contents.set(name, record.content);
     else if (content !== record.content) {

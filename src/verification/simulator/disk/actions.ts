@@ -9,10 +9,10 @@ import type { DiskMedium } from './medium.ts';
 /**
  * The kind of an operation, which determines the faults that apply. `room` is a change that needs disk space.
  */
-export type OperationKind = 'read' | 'change' | 'room' | 'sync';
+export type DiskOperationKind = 'read' | 'change' | 'room' | 'sync';
 
 /** Simulates the latency, effect, failure and completion of operations, for both files and the disk. */
-export class DiskActions implements LockHolder {
+export class DiskOperations implements LockHolder {
   readonly medium: DiskMedium;
   readonly prng: Prng;
   readonly #process: ProcessContext;
@@ -40,8 +40,8 @@ export class DiskActions implements LockHolder {
   }
 
   /**
-   * The state as a lock holder. An operation continues after its process has ended, unless the power failed
-   * too.
+   * The process's state as the holder of a file lock. It is `dying` while its operations continue after it
+   * has ended, which they do unless the power failed too.
    */
   get state(): LockHolder['state'] {
     if (this.#process.life.alive) return 'alive';
@@ -54,16 +54,18 @@ export class DiskActions implements LockHolder {
    */
   act<T>(
     what: string,
-    nature: OperationKind,
+    nature: DiskOperationKind,
     effect: () => DiskOutcome<T>,
     done: Done<T>,
     spoil: () => void = () => {},
   ): void {
     const { world, host, life, post, faults } = this.#process;
     if (!life.alive) return;
+
     const drill = faults.disk();
     const full = nature === 'room' && drill?.full === true;
     let outcome: DiskOutcome<T> | undefined;
+
     const takeEffect = (): void => {
       if (full) outcome = { ok: false, failure: { kind: 'full', message: 'The disk is full (fault).' } };
       else if (this.#fails(nature)) {
@@ -72,12 +74,14 @@ export class DiskActions implements LockHolder {
         outcome = { ok: false, failure: { kind: 'io', message: 'Input/output error (simulated).' } };
       } else outcome = effect();
     };
+
     this.medium.inFlight.add(takeEffect);
     this.#inFlight++;
     world.timeline.at(this.#system, this.#latencyUs(drill?.delayMs ?? 0), () => {
       this.medium.inFlight.delete(takeEffect);
       this.#inFlight--;
       takeEffect();
+
       const settled = outcome as DiskOutcome<T>;
       world.recorder.record(host, 'disk', settled.ok ? what : `${what} ${settled.failure.kind}`);
       post(() => done(settled));
@@ -95,7 +99,7 @@ export class DiskActions implements LockHolder {
     return 1 + Math.round((latencyMs + delayMs) * 1000);
   }
 
-  #fails(nature: OperationKind): boolean {
+  #fails(nature: DiskOperationKind): boolean {
     const { readFailureChance, writeFailureChance, syncFailureChance } = this.#process.world.diskProfile();
     const chances = {
       read: readFailureChance,

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 
 /** A file's bytes, in a buffer that grows by doubling, and the set of its allocated blocks. */
-export class Content {
+export class FileContent {
   #bytes: Uint8Array<ArrayBuffer>;
   #length: number;
   /** Allocated block numbers. A hole or an extension takes no space until it is written. */
@@ -30,7 +30,7 @@ export class Content {
     for (let block = blockAt(position); block * limits.blockBytes < end; block++) this.#blocks.add(block);
   }
 
-  /** Cuts, or extends with zeros. */
+  /** Shortens the file, or extends it with zeros. */
   truncate(length: number): void {
     if (length < this.#length) {
       this.#bytes.fill(0, length, this.#length);
@@ -67,8 +67,8 @@ export class Content {
     if (position < this.#length) this.#bytes[position] = (this.#bytes[position] ?? 0) ^ mask;
   }
 
-  copy(): Content {
-    return new Content(this.#bytes.subarray(0, this.#length), this.#blocks);
+  copy(): FileContent {
+    return new FileContent(this.#bytes.subarray(0, this.#length), this.#blocks);
   }
 }
 

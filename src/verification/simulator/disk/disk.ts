@@ -6,17 +6,17 @@ import type {
   Done,
   OpenOptions,
 } from '../../../foundation/host/index.ts';
-import type { DiskActions } from './actions.ts';
+import type { DiskOperations } from './actions.ts';
 import { SimulatedDiskFile } from './file.ts';
 import type { FileNode } from './inode.ts';
 import type { DiskMedium } from './medium.ts';
 
-/** The Disk port of one process on a simulated machine. */
+/** Implements `Disk` for one process on a simulated machine. */
 export class SimulatedDisk implements Disk {
   readonly #medium: DiskMedium;
-  readonly #actions: DiskActions;
+  readonly #actions: DiskOperations;
 
-  constructor(actions: DiskActions) {
+  constructor(actions: DiskOperations) {
     this.#medium = actions.medium;
     this.#actions = actions;
   }

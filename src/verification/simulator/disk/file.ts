@@ -1,6 +1,6 @@
 import type { DiskFailure, DiskFile, DiskOutcome, Done } from '../../../foundation/host/index.ts';
 import { assert } from '../../../foundation/std/index.ts';
-import type { DiskActions, OperationKind } from './actions.ts';
+import type { DiskOperationKind, DiskOperations } from './actions.ts';
 import type { FileNode } from './inode.ts';
 
 /** An open file. As on the real host, it closes after its last pending operation. */
@@ -8,12 +8,12 @@ export class SimulatedDiskFile implements DiskFile {
   readonly #path: string;
   readonly #node: FileNode;
   readonly #writeThrough: boolean;
-  readonly #actions: DiskActions;
+  readonly #actions: DiskOperations;
   #inFlight = 0;
   #closed = false;
   #closing: (() => void) | undefined;
 
-  constructor(path: string, node: FileNode, writeThrough: boolean, actions: DiskActions) {
+  constructor(path: string, node: FileNode, writeThrough: boolean, actions: DiskOperations) {
     this.#path = path;
     this.#node = node;
     this.#writeThrough = writeThrough;
@@ -38,6 +38,7 @@ export class SimulatedDiskFile implements DiskFile {
   write(position: number, bytes: Uint8Array, done: Done<void>): void {
     assertOffset(position);
     let order = 0;
+
     const write = (): DiskOutcome<void> => {
       if (!this.#hasRoom(position, bytes.byteLength)) {
         // The write uses whatever space remains.
@@ -47,11 +48,13 @@ export class SimulatedDiskFile implements DiskFile {
       if (bytes.byteLength > 0) order = this.#node.write(position, bytes);
       return { ok: true, value: undefined };
     };
+
     // The write is durable only from its completion. Until then a power cut can tear it like any other.
     const completed: Done<void> = (outcome) => {
       if (this.#writeThrough && outcome.ok) this.#node.settle(order);
       done(outcome);
     };
+
     const what = `write ${position}+${bytes.byteLength}`;
     this.#act(what, 'room', write, completed, () => {
       const written = this.#writePart(position, this.#somePart(bytes));
@@ -83,6 +86,7 @@ export class SimulatedDiskFile implements DiskFile {
       this.#actions.report(done, { ok: false, failure: closedFailure });
       return;
     }
+
     this.#closed = true;
     this.#closing = () => {
       this.#node.handles.delete(this);
@@ -93,7 +97,7 @@ export class SimulatedDiskFile implements DiskFile {
 
   #act<T>(
     what: string,
-    nature: OperationKind,
+    nature: DiskOperationKind,
     effect: () => DiskOutcome<T>,
     done: Done<T>,
     spoil?: () => void,
@@ -102,6 +106,7 @@ export class SimulatedDiskFile implements DiskFile {
       this.#actions.report(done, { ok: false, failure: closedFailure });
       return;
     }
+
     this.#inFlight++;
     const settle: Done<T> = (outcome) => {
       this.#inFlight--;
@@ -123,7 +128,7 @@ export class SimulatedDiskFile implements DiskFile {
     return bytes.subarray(0, this.#actions.prng.below(bytes.byteLength + 1));
   }
 
-  /** Writes as much as fits. Returns the order of the change; 0 when nothing was written. */
+  /** Writes as much as fits. Returns the change's sequence number, or 0 if nothing was written. */
   #writePart(position: number, bytes: Uint8Array): number {
     const part = bytes.subarray(
       0,

@@ -1,6 +1,6 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { Content } from './content.ts';
+import { FileContent } from './content.ts';
 
 type Edit =
   | { readonly kind: 'write'; readonly position: number; readonly bytes: Uint8Array }
@@ -28,25 +28,25 @@ export interface LockHolder {
  */
 export class FileNode {
   readonly kind = 'file';
-  cached: Content;
-  #durable: Content;
+  cached: FileContent;
+  #durable: FileContent;
   #pending: Change[] = [];
   #lastOrder = 0;
   #holder: LockHolder | undefined;
   /** The open handles on the file, with their owners. */
   readonly handles = new Map<object, LockHolder>();
 
-  constructor(content = new Content()) {
+  constructor(content = new FileContent()) {
     this.cached = content.copy();
     this.#durable = content;
   }
 
-  /** Marks what has happened up to now, for a sync that begins here. */
+  /** The sequence number of the latest change. A sync that begins now covers the changes up to it. */
   get mark(): number {
     return this.#lastOrder;
   }
 
-  /** Returns the order of the change, for `settle` and `tear`. */
+  /** Returns the change's sequence number, for `settle` and `tear`. */
   write(position: number, bytes: Uint8Array): number {
     this.cached.write(position, bytes);
     return this.#add({ kind: 'write', position, bytes: bytes.slice() });
@@ -111,7 +111,7 @@ export class FileNode {
     this.#durable.flip(position, mask);
   }
 
-  /** A file with what is on the medium, for a copy of the disk. */
+  /** Returns a copy of the file that has only its durable contents. */
   durableCopy(): FileNode {
     const content = this.#durable.copy();
     for (const { edit, settled } of this.#pending) if (settled) apply(content, edit);
@@ -144,7 +144,7 @@ export class FileNode {
   }
 }
 
-/** A folder: the names its users see and those on the medium. */
+/** A directory: its entries as programs see them, and the entries that are durable. */
 export class DirectoryNode {
   readonly kind = 'directory';
   entries = new Map<string, Inode>();
@@ -165,12 +165,12 @@ export class DirectoryNode {
 
 export type Inode = FileNode | DirectoryNode;
 
-function apply(content: Content, edit: Edit): void {
+function apply(content: FileContent, edit: Edit): void {
   if (edit.kind === 'write') content.write(edit.position, edit.bytes);
   else if (edit.kind === 'truncate' || content.length < edit.length) content.truncate(edit.length);
 }
 
-function applyTorn(content: Content, edit: Edit, prng: Prng): void {
+function applyTorn(content: FileContent, edit: Edit, prng: Prng): void {
   for (const torn of tornEdits(edit, content.length, prng)) apply(content, torn);
 }
 
@@ -179,9 +179,11 @@ function tornEdits(edit: Edit, contentLength: number, prng: Prng): Edit[] {
   const fate = prng.below(3);
   if (fate === 0) return [];
   if (fate === 1 || edit.kind !== 'write') return [edit];
+
   const torn: Edit[] = [];
   let length = contentLength;
   const end = edit.position + edit.bytes.byteLength;
+
   for (let from = edit.position; from < end; ) {
     const sectorEnd = from - (from % limits.sectorBytes) + limits.sectorBytes;
     const to = Math.min(end, sectorEnd);
@@ -193,6 +195,7 @@ function tornEdits(edit: Edit, contentLength: number, prng: Prng): Edit[] {
     }
     from = to;
   }
+
   // The length is metadata of its own: it may arrive without the bytes, which then read as zeros.
   if (length < end && prng.chance(0.2)) torn.push({ kind: 'extend', length: end });
   return torn;

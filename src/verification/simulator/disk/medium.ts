@@ -2,12 +2,12 @@ import type { DiskFailure, DiskOutcome } from '../../../foundation/host/index.ts
 import type { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import { DirectoryNode, FileNode, type Inode } from './inode.ts';
-import { NameLog } from './names.ts';
+import { DirectoryChangeLog } from './names.ts';
 import { baseName, pathParts } from './path.ts';
 
-/** A copy of what was on a disk, to put back later. */
+/** A copy of a disk's durable contents, which can be restored later. */
 export class DiskImage {
-  /** Virtual time at which it was made. */
+  /** The virtual time at which the copy was made. */
   readonly takenMs: number;
   readonly #root: DirectoryNode;
 
@@ -21,10 +21,10 @@ export class DiskImage {
   }
 }
 
-/** The disk of one machine: a tree of files and folders. Every operation takes effect at once and whole. */
+/** The disk of one machine: a tree of files and folders. Its methods take effect at once and atomically. */
 export class DiskMedium {
   #root = new DirectoryNode();
-  #names = new NameLog();
+  #names = new DirectoryChangeLog();
   /** When true, files cannot grow, holes cannot be filled and new entries cannot be created. */
   full = false;
   /** Unlinked files that may still be open. They keep their space until they are closed. */
@@ -63,12 +63,15 @@ export class DiskMedium {
   open(path: string, create: boolean): DiskOutcome<FileNode> {
     const found = this.#parent(path);
     if (!found.ok) return found;
+
     const name = baseName(path);
     const node = name === undefined ? found.value : found.value.entries.get(name);
     if (node?.kind === 'directory') return failure('denied', `${path} is a folder.`);
     if (node !== undefined) return success(node);
+
     if (!create || name === undefined) return failure('not-found', `There is no ${path}.`);
     if (this.full) return failure('full', 'The disk is full.');
+
     const made = new FileNode();
     this.#names.link(found.value, name, made);
     return success(made);
@@ -79,17 +82,20 @@ export class DiskMedium {
     const target = this.#parent(to);
     if (!source.ok) return source;
     if (!target.ok) return target;
+
     const fromName = baseName(from);
     const toName = baseName(to);
     const node = fromName === undefined ? undefined : source.value.entries.get(fromName);
     if (fromName === undefined || toName === undefined || node === undefined) {
       return failure('not-found', `There is no ${from}.`);
     }
+
     const old = target.value.entries.get(toName);
     if (old === node) return success(undefined);
     if (isInside(target.value, node)) return failure('io', `${to} is inside ${from}.`);
     const obstacle = inTheWay(node, old, to);
     if (obstacle !== undefined) return { ok: false, failure: obstacle };
+
     this.#loseName(old);
     this.#names.rename({ from: source.value, fromName, to: target.value, toName, node });
     return success(undefined);
@@ -99,11 +105,13 @@ export class DiskMedium {
   remove(path: string): DiskOutcome<void> {
     const found = this.#parent(path);
     if (!found.ok) return found;
+
     const name = baseName(path);
     const node = name === undefined ? undefined : found.value.entries.get(name);
     if (name === undefined || node === undefined) return failure('not-found', `There is no ${path}.`);
     if (node.kind === 'directory' && node.entries.size > 0)
       return failure('exists', `${path} is not empty.`);
+
     this.#loseName(node);
     this.#names.unlink(found.value, name, node);
     return success(undefined);
@@ -119,7 +127,7 @@ export class DiskMedium {
     return this.#walk(pathParts(path), path);
   }
 
-  /** Marks the names made and removed up to now, for a sync that begins here. */
+  /** The sequence number of the latest directory change. A sync that begins now covers those up to it. */
   get namesMark(): number {
     return this.#names.mark;
   }
@@ -143,9 +151,11 @@ export class DiskMedium {
     const files = filesUnder(this.#root, '').filter(([, file]) => file.cached.length > 0);
     const chosen = files[prng.below(files.length)];
     if (chosen === undefined) return undefined;
+
     const [path, file] = chosen;
     const position = prng.below(file.cached.length);
     const sector = position - (position % limits.sectorBytes);
+
     const flips = 1 + prng.below(8);
     for (let flip = 0; flip < flips; flip++) {
       file.corrupt(sector + prng.below(limits.sectorBytes), 1 << prng.below(8));
@@ -159,10 +169,10 @@ export class DiskMedium {
     return new DiskImage(this.#root, nowMs);
   }
 
-  /** Puts an earlier copy in the disk's place, or an empty disk. */
+  /** Replaces the disk's contents with an earlier copy or, without one, with nothing. */
   replace(image: DiskImage | undefined): void {
     this.#root = image === undefined ? new DirectoryNode() : image.root();
-    this.#names = new NameLog();
+    this.#names = new DirectoryChangeLog();
     this.#nameless.clear();
     this.inFlight.clear();
   }

@@ -21,10 +21,10 @@ type NameChange =
 type Numbered = NameChange & { readonly order: number };
 
 /**
- * The names made, changed and removed that no `syncDirectory` has made durable yet. A rename is one change:
- * a power cut keeps the file under its old name or its new one, or, between two folders, under both.
+ * The changes to directory entries that no `syncDirectory` has made durable yet. A rename is one change: a
+ * power cut keeps the file under its old name or its new one, or, between two folders, under both.
  */
-export class NameLog {
+export class DirectoryChangeLog {
   #pending: Numbered[] = [];
   #lastOrder = 0;
 

@@ -1,5 +1,5 @@
 /**
- * The names of a path from the root down. A relative path starts at the root; `.` and `..` are resolved.
+ * Splits a path into its segments. A relative path starts at the root; `.` and `..` are resolved.
  */
 export function pathParts(path: string): string[] {
   const parts: string[] = [];
@@ -10,7 +10,7 @@ export function pathParts(path: string): string[] {
   return parts;
 }
 
-/** The last name; undefined for the root. */
+/** The last segment of a path, or undefined for the root. */
 export function baseName(path: string): string | undefined {
   return pathParts(path).at(-1);
 }

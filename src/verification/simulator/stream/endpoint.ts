@@ -2,18 +2,22 @@ import type { ConnectionHandlers, NetworkFailure } from '../../../foundation/hos
 import { limits } from '../limits.ts';
 import { ReceiveQueue } from './receive-queue.ts';
 import { RetransmitTimer } from './retransmit-timer.ts';
-import { noBytes, type Segment } from './segment.ts';
+import { noBytes, type TcpSegment } from './segment.ts';
 import { SendQueue } from './send-queue.ts';
 import type { EndpointServices, PostEvent } from './wire.ts';
 
 /**
- * One end of a reliable byte stream over packets: a small TCP (RFC 9293), kept by the operating system's side
- * of a simulated machine. A three-way handshake, so that a replayed `open` never shows as a connection;
- * positions and cumulative acknowledgements; a receive window with probes; retransmission with exponential
- * backoff and on three duplicate acknowledgements (RFC 5681, 6582); reset when a peer it waits for is silent
- * too long. Invariant: after `closed` was posted, nothing else is.
+ * One end of a reliable byte stream over packets: a small TCP (RFC 9293) in the operating system of a
+ * simulated machine. It has:
+ *
+ * - a three-way handshake, so that a replayed `open` never becomes a connection;
+ * - cumulative acknowledgements, and a receive window with probes;
+ * - retransmission with exponential backoff, and after three duplicate acknowledgements (RFC 5681, 6582);
+ * - a reset when the peer stays silent for too long.
+ *
+ * Invariant: after the `closed` event, the program gets no other event.
  */
-export class Endpoint {
+export class TcpEndpoint {
   /** The program's handlers; on the accepting side they come later than the connection. */
   #user: ConnectionHandlers | undefined;
   #post: PostEvent | undefined;
@@ -59,7 +63,7 @@ export class Endpoint {
   attach(user: ConnectionHandlers, post: PostEvent): void {
     this.#user = user;
     this.#post = post;
-    // The program may have destroyed it while it accepted it.
+    // The program may have destroyed the connection inside its accept callback.
     if (this.closed) this.#postClosed(undefined);
     else this.#deliver();
   }
@@ -76,6 +80,7 @@ export class Endpoint {
 
   write(bytes: Uint8Array, queueBytesMax: number): boolean {
     if (this.#state === 'closed' || this.#out.ending) return false;
+
     this.#out.push(bytes);
     this.#postFlush();
     if (this.#out.unsentBytes <= queueBytesMax) return true;
@@ -103,11 +108,12 @@ export class Endpoint {
   }
 
   /** Handles an incoming packet. */
-  receive(segment: Segment): void {
+  receive(segment: TcpSegment): void {
     if (this.#state === 'closed') {
       if (segment.kind === 'data' || segment.kind === 'probe') this.#send('ack');
       return;
     }
+
     if (segment.kind === 'reset') {
       this.#fail(
         this.#state === 'opening'
@@ -116,6 +122,7 @@ export class Endpoint {
       );
       return;
     }
+
     this.#retransmitTimer.heard();
     if (segment.kind === 'open') {
       this.#send('opened');
@@ -128,6 +135,7 @@ export class Endpoint {
         this.#abort();
         return;
       }
+
       if (segment.kind === 'data') this.#in.accept(segment.position, segment.bytes, segment.end);
       if (segment.kind !== 'ack') this.#send('ack');
       this.#deliver();
@@ -153,7 +161,7 @@ export class Endpoint {
     this.#wire.accepted();
   }
 
-  #receiveAck(segment: Segment): void {
+  #receiveAck(segment: TcpSegment): void {
     const out = this.#out;
     if (segment.acknowledged < out.acknowledged) return;
     const windowBytes = segment.windowBytes;
@@ -168,6 +176,7 @@ export class Endpoint {
         this.#resend();
       }
     }
+
     this.#peerWindowBytes = windowBytes;
     this.#flush();
   }
@@ -188,12 +197,14 @@ export class Endpoint {
     while (out.hasUnsent) {
       const room = this.#peerWindowBytes - out.inFlight;
       if (room <= 0 && out.unsentBytes > 0) break;
+
       const length = this.#wire.cut(Math.max(0, Math.min(room, out.unsentBytes, limits.segmentBytesMax)));
       const { bytes, end } = out.slice(out.sent, length);
       const position = out.sent;
       out.advance(bytes.byteLength, end);
       this.#send('data', position, bytes, end);
     }
+
     if (this.#needsResponse()) this.#retransmitTimer.await();
     if (this.#owesDrained && out.unsentBytes === 0) {
       this.#owesDrained = false;
@@ -243,10 +254,12 @@ export class Endpoint {
       if (bytes === undefined) break;
       this.#user?.received(bytes);
     }
+
     if (this.#reading && !this.#destroyed && this.#in.finished && !this.#endDelivered) {
       this.#endDelivered = true;
       this.#user?.ended?.();
     }
+
     const half = limits.receiveBytesMax / 2;
     if (this.#state === 'open' && this.#advertisedBytes < half && this.#in.windowBytes >= half) {
       this.#send('ack');
@@ -257,6 +270,7 @@ export class Endpoint {
   #finishIfDone(): void {
     if (this.#state !== 'open' || !this.#out.finished || !this.#in.finished) return;
     if (!this.#endDelivered && this.#user !== undefined) return;
+
     this.#state = 'closed';
     this.#retransmitTimer.end();
     this.#wire.leave(true);
@@ -286,7 +300,7 @@ export class Endpoint {
     });
   }
 
-  #send(kind: Segment['kind'], position = 0, bytes: Uint8Array = noBytes, end = false): void {
+  #send(kind: TcpSegment['kind'], position = 0, bytes: Uint8Array = noBytes, end = false): void {
     const windowBytes = this.#in.windowBytes;
     this.#advertisedBytes = windowBytes;
     this.#wire.send({ kind, position, bytes, end, acknowledged: this.#in.expected, windowBytes });

@@ -9,15 +9,15 @@ import {
   type Network,
 } from '../../../foundation/host/index.ts';
 import type { ProcessContext } from '../world.ts';
-import type { Endpoint } from './endpoint.ts';
-import type { Stack } from './stack.ts';
+import type { TcpEndpoint } from './endpoint.ts';
+import type { TcpStack } from './stack.ts';
 
-/** The Network port of one process on a simulated machine. */
+/** Implements `Network` for one process on a simulated machine. */
 export class SimulatedNetwork implements Network {
   readonly #process: ProcessContext;
-  readonly #stack: Stack;
+  readonly #stack: TcpStack;
 
-  constructor(process: ProcessContext, stack: Stack) {
+  constructor(process: ProcessContext, stack: TcpStack) {
     this.#process = process;
     this.#stack = stack;
   }
@@ -25,16 +25,18 @@ export class SimulatedNetwork implements Network {
   listen(address: Address, accept: Accept, ready: (outcome: ListenOutcome) => void): void {
     this.#process.post(() => {
       let open = true;
-      const welcome = (endpoint: Endpoint, remote: Address): void =>
+      const welcome = (endpoint: TcpEndpoint, remote: Address): void =>
         this.#process.post(() => {
           if (open) this.#acceptConnection(endpoint, remote, accept);
           else endpoint.orphan(true);
         });
+
       const outcome = this.#stack.listen(address, welcome, this.#process.post);
       if (!outcome.ok) {
         ready(outcome);
         return;
       }
+
       const listener: Listener = {
         address: outcome.listener.address,
         close: (done) => {
@@ -51,6 +53,7 @@ export class SimulatedNetwork implements Network {
     const alive = this.#process.life.alive;
     const endpoint = alive ? this.#stack.connect(address, noted, this.#process.post) : undefined;
     if (endpoint !== undefined) return connectionOf(endpoint, address);
+
     // There is no such host, so the connection does nothing until the failure is reported.
     let destroyed = false;
     this.#process.post(() => {
@@ -68,7 +71,7 @@ export class SimulatedNetwork implements Network {
     };
   }
 
-  #acceptConnection(endpoint: Endpoint, remote: Address, accept: Accept): void {
+  #acceptConnection(endpoint: TcpEndpoint, remote: Address, accept: Accept): void {
     // The connection broke before the program saw it.
     if (endpoint.closed) return;
     const { world, host, post } = this.#process;
@@ -96,7 +99,7 @@ export class SimulatedNetwork implements Network {
   }
 }
 
-function connectionOf(endpoint: Endpoint, remote: Address): Connection {
+function connectionOf(endpoint: TcpEndpoint, remote: Address): Connection {
   return {
     remote: { host: remote.host, port: remote.port },
     write: (bytes) => endpoint.write(bytes, hostLimits.connectionQueueBytesMax),

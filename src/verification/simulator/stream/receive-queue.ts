@@ -28,7 +28,7 @@ export class ReceiveQueue {
     return Math.max(0, limits.receiveBytesMax - this.#unreadBytes);
   }
 
-  /** The end has arrived and everything before it was taken. */
+  /** Whether the end of the stream has arrived and all bytes before it have been read. */
   get finished(): boolean {
     return this.#ended && this.#unread.length === 0;
   }
@@ -41,6 +41,7 @@ export class ReceiveQueue {
       if (fits) this.#outOfOrder.splice(index < 0 ? 0 : index, index < 0 ? 0 : 1, { position, bytes, end });
       return;
     }
+
     this.#append({ position, bytes, end });
     while (this.#outOfOrder.length > 0) {
       const index = this.#outOfOrder.findIndex((piece) => piece.position <= this.#expected);
@@ -64,6 +65,7 @@ export class ReceiveQueue {
 
   #append({ position, bytes, end }: Piece): void {
     if (this.#ended) return;
+
     const known = this.#expected - position;
     if (known > bytes.byteLength) return;
     if (known < bytes.byteLength) {

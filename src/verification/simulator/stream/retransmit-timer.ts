@@ -1,5 +1,5 @@
 import { limits } from '../limits.ts';
-import type { Event } from '../timeline.ts';
+import type { ScheduledEvent } from '../timeline.ts';
 import type { EndpointServices } from './wire.ts';
 
 /** Retransmits with exponential backoff, and gives up when nothing has been received for too long. */
@@ -11,7 +11,7 @@ export class RetransmitTimer {
    * The timer stays armed during progress and is postponed if it fires early, which is cheaper than a new
    * one.
    */
-  #timer: Event | undefined;
+  #timer: ScheduledEvent | undefined;
   #waiting = false;
   #waitMs: number = limits.retransmitMsMin;
   #dueMs = 0;

@@ -2,7 +2,7 @@
  * One packet of a byte stream. Positions count the stream's bytes from 0; the end of the stream takes one
  * position.
  */
-export interface Segment {
+export interface TcpSegment {
   /** A connection id that, unlike a port pair, is never reused, so a replayed packet matches no later one. */
   readonly connection: number;
   readonly toAcceptor: boolean;
@@ -24,7 +24,7 @@ export interface Segment {
 
 export const noBytes = new Uint8Array(0);
 
-export function describeSegment(segment: Segment): string {
+export function describeSegment(segment: TcpSegment): string {
   const { kind, connection, position, bytes, acknowledged } = segment;
   if (kind === 'data') {
     const end = segment.end ? ' end' : '';

@@ -33,7 +33,7 @@ export class SendQueue {
     return Math.max(0, this.#bytesEnd - this.#sent);
   }
 
-  /** Bytes, or the end, that were never sent. */
+  /** Whether any bytes, or the end of the stream, have not been sent yet. */
   get hasUnsent(): boolean {
     return this.#sent < this.#end;
   }
@@ -63,12 +63,14 @@ export class SendQueue {
     const length = Math.max(0, Math.min(lengthMax, this.#bytesEnd - position));
     const end = this.#ending && position + length === this.#bytesEnd;
     if (length === 0) return { bytes: noBytes, end };
+
     let index = this.#indexOf(position);
     const first = this.#chunks[index] as Chunk;
     const offset = position - first.start;
     if (offset + length <= first.bytes.byteLength) {
       return { bytes: first.bytes.subarray(offset, offset + length), end };
     }
+
     const bytes = new Uint8Array(length);
     for (let filled = 0; filled < length; index++) {
       const chunk = this.#chunks[index] as Chunk;
@@ -90,6 +92,7 @@ export class SendQueue {
   acknowledge(position: number): boolean {
     if (position <= this.#acknowledged || position > this.#sent) return false;
     this.#acknowledged = position;
+
     let gone = 0;
     for (const { start, bytes } of this.#chunks) {
       if (start + bytes.byteLength > position) break;

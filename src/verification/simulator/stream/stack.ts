@@ -6,30 +6,30 @@ import type {
 } from '../../../foundation/host/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { PacketEndpoint, Packets } from '../packets.ts';
+import type { PacketEndpoint, PacketNetwork } from '../packets.ts';
 import type { Lifetime, Timeline } from '../timeline.ts';
-import { Endpoint } from './endpoint.ts';
-import { describeSegment, noBytes, type Segment } from './segment.ts';
+import { TcpEndpoint } from './endpoint.ts';
+import { describeSegment, noBytes, type TcpSegment } from './segment.ts';
 import type { EndpointServices, PostEvent } from './wire.ts';
 
-/** A machine as the stacks of others see it. */
-export interface Node extends PacketEndpoint {
-  readonly stack: Stack;
+/** A machine on the simulated network, as other machines see it. */
+export interface NetworkNode extends PacketEndpoint {
+  readonly stack: TcpStack;
   /** False while the power is off, in which case incoming packets are lost. */
   readonly powered: boolean;
 }
 
 /** State shared by all network stacks of a simulation. */
-export interface Internet {
+export interface NetworkFabric {
   readonly timeline: Timeline;
-  readonly packets: Packets;
+  readonly packets: PacketNetwork;
   readonly prng: Prng;
   readonly nextConnection: () => number;
-  readonly find: (host: string) => Node | undefined;
+  readonly find: (host: string) => NetworkNode | undefined;
 }
 
-/** A program's handlers for a new connection, and how they are called. */
-export type AcceptHandler = (endpoint: Endpoint, remote: Address) => void;
+/** Called with each connection that a listener has accepted. */
+export type AcceptHandler = (endpoint: TcpEndpoint, remote: Address) => void;
 
 interface Bound {
   readonly host: string;
@@ -41,22 +41,22 @@ const anyHosts = new Set(['0.0.0.0', '::']);
 const firstEphemeralPort = 49152;
 const portMax = 65535;
 
-/** The operating system's half of one machine's network: its ports and the ends of its connections. */
-export class Stack {
-  readonly #internet: Internet;
-  readonly #node: Node;
+/** The TCP stack of one machine: its listening ports and the endpoints of its connections. */
+export class TcpStack {
+  readonly #internet: NetworkFabric;
+  readonly #node: NetworkNode;
   #system: Lifetime;
   readonly #bound = new Map<number, Bound>();
-  readonly #endpoints = new Map<number, Endpoint>();
+  readonly #endpoints = new Map<number, TcpEndpoint>();
   readonly #lingering: { readonly key: number; readonly untilUs: number }[] = [];
   /**
-   * Connections already requested of this machine: a replayed `open` must not open a second one with the same
-   * number.
+   * The ids of the connections accepted so far, so that a duplicated `open` packet does not open a second
+   * one.
    */
   readonly #known = new Set<number>();
   #lastPort = firstEphemeralPort - 1;
 
-  constructor(internet: Internet, node: Node, system: Lifetime) {
+  constructor(internet: NetworkFabric, node: NetworkNode, system: Lifetime) {
     this.#internet = internet;
     this.#node = node;
     this.#system = system;
@@ -70,10 +70,12 @@ export class Stack {
         failure: { kind: 'unreachable', message: `${host} is not an address of this host.` },
       };
     }
+
     const port = address.port === 0 ? this.#freePort() : address.port;
     if (this.#bound.has(port)) {
       return { ok: false, failure: { kind: 'in-use', message: `Port ${port} is taken.` } };
     }
+
     const bound = { host, welcome };
     this.#bound.set(port, bound);
     const listener: Listener = {
@@ -86,10 +88,11 @@ export class Stack {
     return { ok: true, listener };
   }
 
-  /** Begins to connect. Undefined when there is no such host. */
-  connect(address: Address, user: ConnectionHandlers, post: PostEvent): Endpoint | undefined {
+  /** Begins to connect. Returns undefined if there is no such host. */
+  connect(address: Address, user: ConnectionHandlers, post: PostEvent): TcpEndpoint | undefined {
     const peer = this.resolve(address.host);
     if (peer === undefined) return undefined;
+
     const connection = this.#internet.nextConnection();
     const endpoint = this.#add(connection, true, peer, address.port, () => {});
     endpoint.attach(user, post);
@@ -97,11 +100,11 @@ export class Stack {
     return endpoint;
   }
 
-  resolve(host: string): Node | undefined {
+  resolve(host: string): NetworkNode | undefined {
     return loopbackHosts.has(host) ? this.#node : this.#internet.find(host);
   }
 
-  receive(segment: Segment, from: Node): void {
+  receive(segment: TcpSegment, from: NetworkNode): void {
     const key = keyOf(segment.connection, !segment.toAcceptor);
     const endpoint = this.#endpoints.get(key);
     if (endpoint !== undefined) {
@@ -119,7 +122,7 @@ export class Stack {
     }
   }
 
-  /** The process has ended and the system closes what it had open, some of it abruptly. */
+  /** Closes the connections of a process that has ended. Each is reset or closed cleanly, at random. */
   processEnded(): void {
     this.#bound.clear();
     for (const endpoint of [...this.#endpoints.values()]) endpoint.orphan(this.#internet.prng.chance(0.5));
@@ -136,13 +139,13 @@ export class Stack {
     this.#system = system;
   }
 
-  #mayAccept(segment: Segment, from: Node): boolean {
+  #mayAccept(segment: TcpSegment, from: NetworkNode): boolean {
     const bound = this.#bound.get(segment.port);
     if (bound === undefined || this.#known.has(segment.connection)) return false;
     return from === this.#node || !loopbackHosts.has(bound.host);
   }
 
-  #accept(segment: Segment, from: Node): void {
+  #accept(segment: TcpSegment, from: NetworkNode): void {
     this.#known.add(segment.connection);
     const remote = { host: from.name, port: firstEphemeralPort + (segment.connection % 16384) };
     const endpoint = this.#add(segment.connection, false, from, segment.port, () => {
@@ -153,10 +156,17 @@ export class Stack {
     endpoint.start();
   }
 
-  #add(connection: number, initiator: boolean, peer: Node, port: number, accepted: () => void): Endpoint {
+  #add(
+    connection: number,
+    initiator: boolean,
+    peer: NetworkNode,
+    port: number,
+    accepted: () => void,
+  ): TcpEndpoint {
     this.#forgetLingering();
     const { timeline, packets } = this.#internet;
     const key = keyOf(connection, initiator);
+
     const wire: EndpointServices = {
       nowMs: () => timeline.nowUs / 1000,
       silenceMsMax: () => packets.profile.silenceMsMax,
@@ -169,12 +179,13 @@ export class Stack {
         else this.#endpoints.delete(key);
       },
     };
-    const endpoint = new Endpoint(wire, initiator);
+
+    const endpoint = new TcpEndpoint(wire, initiator);
     this.#endpoints.set(key, endpoint);
     return endpoint;
   }
 
-  #transmit(to: Node, segment: Segment): void {
+  #transmit(to: NetworkNode, segment: TcpSegment): void {
     this.#internet.packets.send(this.#node, to, describeSegment(segment), () => {
       if (to.powered) to.stack.receive(segment, this.#node);
     });

@@ -1,13 +1,13 @@
-import type { Event } from '../timeline.ts';
-import type { Segment } from './segment.ts';
+import type { ScheduledEvent } from '../timeline.ts';
+import type { TcpSegment } from './segment.ts';
 
 /** The services that an endpoint needs from its machine. */
 export interface EndpointServices {
   readonly nowMs: () => number;
   readonly silenceMsMax: () => number;
-  readonly send: (segment: Omit<Segment, 'connection' | 'toAcceptor' | 'port'>) => void;
+  readonly send: (segment: Omit<TcpSegment, 'connection' | 'toAcceptor' | 'port'>) => void;
   /** Sets a timer of the operating system, which runs even while the process is paused. */
-  readonly after: (delayMs: number, run: () => void) => Event;
+  readonly after: (delayMs: number, run: () => void) => ScheduledEvent;
   /** How many of `length` bytes go into the next packet. */
   readonly cut: (length: number) => number;
   /** Called when an accepted connection is established. */
@@ -16,5 +16,5 @@ export interface EndpointServices {
   readonly leave: (linger: boolean) => void;
 }
 
-/** Runs a callback of the program's as an event of its process, in the order of posting. */
+/** Schedules a program's callback as an event of its process. Callbacks run in the order of posting. */
 export type PostEvent = (run: () => void) => void;

@@ -1,7 +1,7 @@
 import type { CausalHistory } from '../history.ts';
 import { at } from '../ints.ts';
 import { code } from '../operation.ts';
-import type { Columns } from '../recorder.ts';
+import type { HistoryColumns } from '../recorder.ts';
 
 export interface Operation {
   /** A stand-in represents the unknown delete that a read saw. */
@@ -41,7 +41,7 @@ export function decode(history: CausalHistory): DecodedHistory {
   return { operations, source, isWellFormed: isWellFormed && hasEqualFinals(columns) };
 }
 
-function operationOf(columns: Columns, index: number): Operation {
+function operationOf(columns: HistoryColumns, index: number): Operation {
   const kind = at(columns.code, index);
   const session = at(columns.session, index);
   const isRead = kind === code.get || kind === code.absent;
@@ -58,11 +58,11 @@ function operationOf(columns: Columns, index: number): Operation {
   };
 }
 
-function isAcknowledged(columns: Columns, index: number): boolean {
+function isAcknowledged(columns: HistoryColumns, index: number): boolean {
   return at(columns.code, index) !== code.unknownPut && at(columns.code, index) !== code.unknownDelete;
 }
 
-function hasEqualFinals({ session, key, code: kinds, mark }: Columns): boolean {
+function hasEqualFinals({ session, key, code: kinds, mark }: HistoryColumns): boolean {
   const held = new Map<number, number>();
   return [...session.keys()].every((index) => {
     if (at(session, index) >= 0) return true;

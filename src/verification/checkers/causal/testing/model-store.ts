@@ -116,15 +116,15 @@ export class ModelStore {
 
   #write(client: Client, key: number, isPut: boolean): CausalOperation {
     const id = this.#marks++;
-    const isUnknown = this.#prng.chance(this.#options.unknownShare);
+    const hasUnknownOutcome = this.#prng.chance(this.#options.unknownShare);
     const what = { key, value: isPut ? id : undefined, id, dependencies: client.token.slice() };
     const replica = this.#replicaOf(client);
     const origin = client.replica;
     const act = (): Version => write(replica, origin, what);
-    if (!isUnknown) see(client, act());
+    if (!hasUnknownOutcome) see(client, act());
     else if (this.#prng.chance(1 / 3)) act();
     else if (this.#prng.chance(1 / 2)) this.#late.push(act);
-    const outcome = isUnknown ? 'unknown' : 'acknowledged';
+    const outcome = hasUnknownOutcome ? 'unknown' : 'acknowledged';
     return isPut
       ? { type: 'put', key: nameOf(key), value: id, outcome }
       : { type: 'delete', key: nameOf(key), id, outcome };

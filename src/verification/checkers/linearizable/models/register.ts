@@ -9,7 +9,7 @@ export type RegisterInput =
   /** Compare-and-swap: writes `value` if the register holds `expected`. */
   | { readonly type: 'cas'; readonly expected: RegisterValue; readonly value: RegisterValue };
 
-/** For a read the value, and for a compare-and-swap whether it wrote. That of a write is ignored. */
+/** The value that a read returned, or whether a compare-and-swap succeeded. A write's output is ignored. */
 export type RegisterOutput = RegisterValue | undefined;
 
 /** One value that can be read, written, compared and swapped. */
