@@ -1,4 +1,4 @@
-/** SEED repeats a workload. The timing of real servers differs from run to run. */
+/** Setting SEED repeats a workload, but not its timing, which differs from run to run on real servers. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { hash32 } from '../../foundation/std/index.ts';
@@ -78,7 +78,7 @@ async function disrupt(world, cluster, startShop) {
   losses[1].endMs = Date.now();
   for (const name of ['a', 'b']) await services.start(participant(name));
   await startShop(2);
-  // The wait lets the restored producer publish past the consumer's old position before that restarts.
+  // Before the consumer restarts, the restored producer gets time to publish past the consumer's position.
   await sleep(6_000);
   await services.start(books);
 }

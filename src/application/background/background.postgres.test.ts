@@ -4,7 +4,7 @@ import { sql } from '../../storage/database/index.ts';
 import { askPostgres, newPostgres } from '../../storage/database/testing/postgres/index.ts';
 import { defineApi, implement } from '../api/index.ts';
 import { startServices } from '../api/testing/index.ts';
-import { Sold, startKinds, Work } from './testing/kinds.ts';
+import { Sold, startBackgroundWorkService, Work } from './testing/kinds.ts';
 
 /** Begins one piece of each kind of work, which lasts until `finish` is called. */
 async function beginWork(poolSize) {
@@ -15,7 +15,7 @@ async function beginWork(poolSize) {
   const work = (kind) => started.push(kind) && promise;
   const database = async () => ({ ...place, async remove() {} });
 
-  const { app, begin } = await startKinds(work, { database, poolSize });
+  const { app, begin } = await startBackgroundWorkService(work, { database, poolSize });
   await begin();
   await expect.poll(() => started).toHaveLength(3);
 

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { sql } from '../../storage/database/index.ts';
 import { defineApi, implement } from '../api/index.ts';
-import { startKinds, Work } from './testing/kinds.ts';
+import { startBackgroundWorkService, Work } from './testing/kinds.ts';
 
 it('jobs, consumers and steps wait as long as Retry-After asks', async () => {
-  const { app, begin } = await startKinds(() => {
+  const { app, begin } = await startBackgroundWorkService(() => {
     throw new Error('Refused', { cause: new Response(null, { headers: { 'retry-after': '600' } }) });
   });
   const earliestMs = Date.now() + 599_000;
@@ -17,7 +17,7 @@ it('jobs, consumers and steps wait as long as Retry-After asks', async () => {
 });
 
 it('warns of an unknown option of a consumer or a step', async () => {
-  const { warnings } = await startKinds(() => {}, { mistake: { maxAttempts: 1 } });
+  const { warnings } = await startBackgroundWorkService(() => {}, { mistake: { maxAttempts: 1 } });
 
   expect(warnings).toEqual([
     expect.stringMatching(/^The step first of sale has no option maxAttempts\. It takes .*attemptsMax/),

@@ -1,4 +1,4 @@
-/** The services of `guarantees.soak.ts`. Every effect is a row, and no constraint hides a repeated one. */
+/** The services of `guarantees.soak.ts`. Each effect inserts a row, so a repeat shows as a duplicate. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
 import { HoldfastError } from '../../../foundation/std/index.ts';
@@ -14,7 +14,7 @@ import {
 
 const Shipped = defineEvent('shop.shipped', z.int(), (n) => n % 3);
 
-/** Writes before it refuses, so that a refusal must roll back. */
+/** The action writes before it refuses, which tests that a refusal rolls back. */
 const effect =
   (table: string, what: string) =>
   async ({ tx, input, transactionId }) => {

@@ -15,7 +15,7 @@ export const Paid = defineEvent(
   ({ n }) => n % 2,
 );
 
-/** While it is broken, its refund, its commit and its handler of the first event fail. */
+/** With `isBroken`, the service's refund, its commit and its handler of the first event all fail. */
 export function inFlightShop(isBroken: boolean) {
   const note =
     (text: string, mayFail = false) =>

@@ -2,15 +2,15 @@ import pg from 'pg';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { sql } from '../../../storage/database/index.ts';
 import { askPostgres } from '../../../storage/database/testing/postgres/index.ts';
-import { Noted, startWays, transactionSources } from './testing/ways.ts';
+import { NotedEvent, startTransactionSourcesService, transactionSources } from './testing/ways.ts';
 
-let service: Awaited<ReturnType<typeof startWays>>;
+let service: Awaited<ReturnType<typeof startTransactionSourcesService>>;
 let other: pg.Client;
 let handler: (send, tx) => Promise<unknown>;
 let lastId = 0;
 
 beforeAll(async () => {
-  service = await startWays(['CREATE TABLE rows (n INTEGER)'], (_, tx) =>
+  service = await startTransactionSourcesService(['CREATE TABLE rows (n INTEGER)'], (_, tx) =>
     handler(async (text) => (await sql.raw(text).execute(tx)).rows, tx),
   );
   other = new pg.Client(service.url);
@@ -86,14 +86,14 @@ it.each([
 ])('keeps exactly the event that was published before %j', async (steps) => {
   const id = ++lastId;
   handler = async (send, tx) => {
-    await tx.publish(Noted, id);
+    await tx.publish(NotedEvent, id);
     for (const step of steps)
-      await (step === 'publish' ? tx.publish(Noted, id) : send(step).catch(() => {}));
+      await (step === 'publish' ? tx.publish(NotedEvent, id) : send(step).catch(() => {}));
   };
 
   expect(await service.run('keyed', [id])).toEqual([]);
   const events = await other.query('SELECT name FROM holdfast_events WHERE payload = $1', [id]);
-  expect(events.rows).toEqual([{ name: Noted.name }]);
+  expect(events.rows).toEqual([{ name: NotedEvent.name }]);
 });
 
 it('works on connections whose search path a handler has changed for the session', async () => {

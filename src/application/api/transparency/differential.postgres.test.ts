@@ -5,7 +5,7 @@ import { Prng } from '../../../foundation/std/index.ts';
 import { sql } from '../../../storage/database/index.ts';
 import { askPostgres, newPostgres } from '../../../storage/database/testing/postgres/index.ts';
 import { generateProgram, runProgram, schemaFor, tablesSql } from './testing/programs.ts';
-import { Noted, startWays, transactionSources } from './testing/ways.ts';
+import { NotedEvent, startTransactionSourcesService, transactionSources } from './testing/ways.ts';
 
 const seed = Number(process.env.HOLDFAST_SEED ?? 1);
 const role = `holdfast_test_${randomBytes(6).toString('hex')}`;
@@ -37,16 +37,16 @@ async function runPlainly(url) {
 }
 
 let expected = {};
-let service: Awaited<ReturnType<typeof startWays>>;
+let service: Awaited<ReturnType<typeof startTransactionSourcesService>>;
 
 beforeAll(async () => {
   await askPostgres(`CREATE ROLE ${role}`);
   const plain = await newPostgres();
   expected = await runPlainly(plain.place.url).finally(plain.remove);
 
-  service = await startWays(schemaFor(role), (id, tx) =>
+  service = await startTransactionSourcesService(schemaFor(role), (id, tx) =>
     runProgram(programs[id], (text) =>
-      text === 'publish' ? tx.publish(Noted, id) : sql.raw(text).execute(tx),
+      text === 'publish' ? tx.publish(NotedEvent, id) : sql.raw(text).execute(tx),
     ),
   );
 });

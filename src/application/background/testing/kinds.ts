@@ -11,7 +11,7 @@ export const Sold = defineEvent('shop.sold', z.int());
 const Shop = defineApi('shop', { begin: { output: z.string() } });
 
 /** Starts a service whose `begin` makes a job, a consumer and a saga step each call `work(kind)`. */
-export async function startKinds(work, { database, mistake, poolSize } = {}) {
+export async function startBackgroundWorkService(work, { database, mistake, poolSize } = {}) {
   const warnings = [];
   const saga = defineSaga('sale')
     .step('first', { run: () => work('step'), ...mistake })

@@ -5,7 +5,15 @@ import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { currentContext } from '../../../network/calls/index.ts';
 import { sql } from '../../../storage/database/index.ts';
 import { defineJob, enableEnqueuing } from '../index.ts';
-import { Grouped, insert, poll, range, startJobService, untilAborted, Work } from './stage.ts';
+import {
+  expectEventually,
+  GroupedJob,
+  insertPayload,
+  range,
+  startJobService,
+  untilAborted,
+  WorkJob,
+} from './stage.ts';
 
 const hourMs = 3_600_000;
 const fail = () => Promise.reject(new Error('down'));
@@ -13,34 +21,34 @@ const fail = () => Promise.reject(new Error('down'));
 /** Tests the guarantees of jobs on a database engine. */
 export function jobsAcceptance(database): void {
   const start = (job, instances) =>
-    startJobService(database, { jobs: { work: { on: Work, ...job } } }, instances);
+    startJobService(database, { jobs: { work: { on: WorkJob, ...job } } }, instances);
   for (const [name, tests] of Object.entries({ enqueuing, keys, failures, limits, leases }))
     describe(name, { timeout: 30_000 }, () => tests(start));
 }
 
 function enqueuing(start): void {
   it('runs each committed job once, and no uncommitted job', async () => {
-    const shop = await start({ handle: insert }, 2);
-    await shop.transact(async (tx) => void tx.enqueue(Work, 0));
-    await expect(shop.transact((tx) => tx.enqueue(Work, -1).then(fail))).rejects.toThrow('down');
+    const shop = await start({ handle: insertPayload }, 2);
+    await shop.transact(async (tx) => void tx.enqueue(WorkJob, 0));
+    await expect(shop.transact((tx) => tx.enqueue(WorkJob, -1).then(fail))).rejects.toThrow('down');
     const manual = await shop.db().startTransaction().execute();
-    await manual.enqueue(Work, 1);
+    await manual.enqueue(WorkJob, 1);
     await manual.commit().execute();
-    await Promise.all(range(20, 2).map((n) => shop.db().enqueue(Work, n)));
-    expect(new Set(await shop.db().enqueueAll(Work, range(1_100, 22))).size).toBe(1_100);
+    await Promise.all(range(20, 2).map((n) => shop.db().enqueue(WorkJob, n)));
+    expect(new Set(await shop.db().enqueueAll(WorkJob, range(1_100, 22))).size).toBe(1_100);
     await shop.all.runJobs(25_000);
     expect((await shop.seen()).sort((a, b) => a - b)).toEqual(range(1_122));
     expect(shop.lines).toEqual([]);
   });
 
   it('starts no job early, and starts due jobs by priority and then in order', async () => {
-    const shop = await start({ handle: insert, concurrency: 1 });
+    const shop = await start({ handle: insertPayload, concurrency: 1 });
     await shop.transact(async (tx) => {
-      await tx.enqueue(Work, 6, { dueAtMs: Date.now() + 2 * hourMs, priority: 9 });
-      await tx.enqueue(Work, 5, { delayMs: hourMs });
-      await tx.enqueue(Work, 4, { priority: -1 });
-      await tx.enqueueAll(Work, [2, 3]);
-      await tx.enqueue(Work, 1, { priority: 1 });
+      await tx.enqueue(WorkJob, 6, { dueAtMs: Date.now() + 2 * hourMs, priority: 9 });
+      await tx.enqueue(WorkJob, 5, { delayMs: hourMs });
+      await tx.enqueue(WorkJob, 4, { priority: -1 });
+      await tx.enqueueAll(WorkJob, [2, 3]);
+      await tx.enqueue(WorkJob, 1, { priority: 1 });
     });
     await shop.runAfter(hourMs - 60_000);
     expect(await shop.seen()).toEqual([1, 2, 3, 4]);
@@ -62,7 +70,7 @@ function enqueuing(start): void {
     await refused(on, { ...good, at: 'soon' }).toThrow('schema: at:');
     await refused(on, { ...good, any: new Map() }).toThrow('any: JSON cannot');
     await refused(on, { ...good, any: 'x'.repeat(300_000) }).toThrow('characters, over');
-    await refused(Work, 1).toThrow('list it in its "jobs"');
+    await refused(WorkJob, 1).toThrow('list it in its "jobs"');
     for (const options of [
       { delay: 5 },
       { delayMs: Number.NaN },
@@ -83,14 +91,16 @@ function enqueuing(start): void {
     const traceId = '0af7651916cd43dd8448eb211c80319c';
     const headers = { traceparent: `00-${traceId}-b7ad6b7169203331-01` };
     await shop.send('/_holdfast/jobs/run', { name: 'work', payload: 1 }, headers);
-    await poll(() => traces).toEqual([traceId]);
+    await expectEventually(() => traces).toEqual([traceId]);
     const metrics = async () => (await shop.send('/metrics')).text();
-    await poll(metrics).toContain('holdfast_jobs_attempts_total{queue="work",outcome="succeeded"} 1');
+    await expectEventually(metrics).toContain(
+      'holdfast_jobs_attempts_total{queue="work",outcome="succeeded"} 1',
+    );
     expect(await metrics()).toContain('holdfast_jobs_start_delay_seconds_count{queue="work"} 1');
-    await shop.db().enqueue(Work, 1, { delayMs: hourMs });
+    await shop.db().enqueue(WorkJob, 1, { delayMs: hourMs });
     await shop.all.stop('shop');
     await shop.add({ jobs: {} });
-    await poll(metrics).toContain('holdfast_jobs_stored{queue="work",state="delayed"} 1');
+    await expectEventually(metrics).toContain('holdfast_jobs_stored{queue="work",state="delayed"} 1');
     await shop.runAfter(2 * hourMs);
     expect(await shop.queue()).toMatchObject({
       hasHandler: false,
@@ -104,14 +114,14 @@ function enqueuing(start): void {
 function keys(start): void {
   it('keeps, replaces or cancels the waiting job', async () => {
     // One at a time: on PostgreSQL, jobs that are due together run in parallel and may commit in any order.
-    const shop = await start({ handle: insert, instanceConcurrency: 1 });
-    const later = (n, key, more) => shop.db().enqueue(Work, n, { delayMs: hourMs, key, ...more });
+    const shop = await start({ handle: insertPayload, instanceConcurrency: 1 });
+    const later = (n, key, more) => shop.db().enqueue(WorkJob, n, { delayMs: hourMs, key, ...more });
     expect(new Set(await Promise.all(range(5).map(() => later(1, 'kept')))).size).toBe(1);
     await later(-1, 'kept');
     expect(await later(-2, 'replaced')).not.toBe(await later(2, 'replaced', { replace: true }));
     await later(-3, 'cancelled');
-    await expect(shop.transact((tx) => tx.cancelJob(Work, 'kept').then(fail))).rejects.toThrow('down');
-    const cancel = () => shop.db().cancelJob(Work, 'cancelled');
+    await expect(shop.transact((tx) => tx.cancelJob(WorkJob, 'kept').then(fail))).rejects.toThrow('down');
+    const cancel = () => shop.db().cancelJob(WorkJob, 'cancelled');
     expect([await cancel(), await cancel()]).toEqual([true, false]);
     await shop.runAfter(hourMs + 1);
     await later(3, 'kept', { delayMs: 0 });
@@ -124,21 +134,21 @@ function keys(start): void {
     const seen = [];
     const effect = ({ payload }) => seen.push(payload) && gate.promise.then(fail);
     const shop = await start({ effect, backoffMs: hourMs });
-    const enqueue = (n, key) => shop.db().enqueue(Work, n, { key });
+    const enqueue = (n, key) => shop.db().enqueue(WorkJob, n, { key });
     for (const [n, key] of [
       [1, 'a'],
       [2, 'a'],
       [3, 'b'],
     ]) {
       await enqueue(n, key);
-      await poll(() => seen).toContain(n);
+      await expectEventually(() => seen).toContain(n);
     }
-    expect(await shop.db().cancelJob(Work, 'b')).toBe(false);
+    expect(await shop.db().cancelJob(WorkJob, 'b')).toBe(false);
     gate.resolve();
     await shop.all.runJobs();
     await enqueue(4, 'a');
     expect(await shop.queue()).toMatchObject({ retrying: 2, due: 0, running: 0 });
-    expect(await shop.db().cancelJob(Work, 'a')).toBe(true);
+    expect(await shop.db().cancelJob(WorkJob, 'a')).toBe(true);
     await shop.runAfter(2 * hourMs);
     expect(seen).toEqual([1, 2, 3]);
   });
@@ -149,20 +159,20 @@ function failures(start): void {
     const ids = new Set();
     let isDown = true;
     const shop = await start({ effect: (job) => ids.add(job.id) && isDown && fail() });
-    const id = await shop.db().enqueue(Work, 7);
+    const id = await shop.db().enqueue(WorkJob, 7);
     const show = async () => (await shop.operate('show', { id })).json();
     let aheadMs = 0;
     for (let attempts = 1; attempts < 25; attempts++) {
-      await poll(async () => (await show()).attempts).toBeGreaterThanOrEqual(attempts);
+      await expectEventually(async () => (await show()).attempts).toBeGreaterThanOrEqual(attempts);
       const pauseMs = Math.max(0, (await show()).dueAtMs - Date.now() - aheadMs);
       aheadMs += pauseMs;
       shop.all.moveClock(pauseMs);
       await shop.operate('poll', {});
     }
-    await poll(show).toMatchObject({ state: 'dead', attempts: 25, error: 'down', payload: 7 });
+    await expectEventually(show).toMatchObject({ state: 'dead', attempts: 25, error: 'down', payload: 7 });
     expect(aheadMs / hourMs).toSatisfy((hours) => hours > 13 && hours < 14.5);
     // The line is logged after the commit.
-    await poll(() => shop.lines.at(-1)).toMatchObject({
+    await expectEventually(() => shop.lines.at(-1)).toMatchObject({
       status: 'dead letter',
       job_id: id,
       error: expect.any(Error),
@@ -182,7 +192,7 @@ function failures(start): void {
       seen.push(await untilAborted(signal));
     };
     const shop = await start({ effect, backoffMs: 1, attemptsMax: 2, timeoutMs: 200 });
-    const id = await shop.db().enqueue(Work, 1);
+    const id = await shop.db().enqueue(WorkJob, 1);
     await shop.all.runJobs();
     await shop.runAfter(hourMs - 60_000);
     expect(seen).toEqual([]);
@@ -197,15 +207,15 @@ function failures(start): void {
   it('fails only the job whose handler throws, hangs or swallows a failed statement', async () => {
     const late = Promise.withResolvers();
     const handle = async (job, context) => {
-      await insert(job, context);
+      await insertPayload(job, context);
       if (job.payload === 2) await fail();
       if (job.payload === 4) await sql`SELECT nothing`.execute(context.tx).catch(() => {});
       if (job.payload !== 6) return;
       await untilAborted(context.signal).then(() => sleep(50));
-      late.resolve(insert(job, context).catch(() => {}));
+      late.resolve(insertPayload(job, context).catch(() => {}));
     };
     const shop = await start({ handle, attemptsMax: 1, timeoutMs: 700 });
-    await shop.db().enqueueAll(Work, range(8));
+    await shop.db().enqueueAll(WorkJob, range(8));
     await Promise.all([shop.all.runJobs(), late.promise]);
     expect((await shop.seen()).sort()).toEqual([0, 1, 3, 5, 7]);
     expect(await shop.queue()).toMatchObject({ dead: 3 });
@@ -226,23 +236,23 @@ function limits(start): void {
       await sleep(10);
       running.delete(payload);
     };
-    const shop = await start({ on: Grouped, effect, concurrency: 3, groupConcurrency: 2 }, 3);
-    await shop.db().enqueueAll(Grouped, [...range(40), ...range(3, 100), ...range(3, 200), 300, 400]);
+    const shop = await start({ on: GroupedJob, effect, concurrency: 3, groupConcurrency: 2 }, 3);
+    await shop.db().enqueueAll(GroupedJob, [...range(40), ...range(3, 100), ...range(3, 200), 300, 400]);
     await shop.all.runJobs(25_000);
     expect(peaks).toEqual({ all: 3, group: 2 });
     expect([order.length, order.slice(-15).filter((n) => n >= 100)]).toEqual([48, []]);
   });
 
   it('enforces a rate limit across instances', async () => {
-    const shop = await start({ handle: insert, rate: { count: 4, perMs: hourMs } }, 2);
-    await shop.db().enqueueAll(Work, range(10));
+    const shop = await start({ handle: insertPayload, rate: { count: 4, perMs: hourMs } }, 2);
+    await shop.db().enqueueAll(WorkJob, range(10));
     for (const [aheadMs, count] of [
       [0, 4],
       [0.9 * hourMs, 4],
       [0.13 * hourMs, 8],
     ]) {
       shop.all.moveClock(aheadMs);
-      await poll(shop.seen).toHaveLength(count);
+      await expectEventually(shop.seen).toHaveLength(count);
       await expect(shop.all.runJobs(100)).rejects.toThrow(`work (${10 - count} due`);
     }
   });
@@ -261,21 +271,21 @@ function leases(start): void {
     const effect = async ({ attempt }, { signal }) =>
       seen.push(attempt) === 1 && seen.push(await untilAborted(signal));
     const shop = await start({ effect });
-    await shop.db().enqueue(Work, 1);
-    await poll(() => seen).toHaveLength(1);
+    await shop.db().enqueue(WorkJob, 1);
+    await expectEventually(() => seen).toHaveLength(1);
     await shop.db().deleteFrom('holdfast_job_members').execute();
-    await poll(() => seen).toEqual([1, expect.stringMatching(/lost its lease|taken over/), 1]);
+    await expectEventually(() => seen).toEqual([1, expect.stringMatching(/lost its lease|taken over/), 1]);
   });
 
   it("does not commit a handler's transaction when its job has another owner", async () => {
     let runs = 0;
     const handle = async (_, { tx }) => {
-      await insert({ payload: ++runs }, { tx });
+      await insertPayload({ payload: ++runs }, { tx });
       if (runs === 1) await tx.updateTable('holdfast_jobs').set({ owner: 'other' }).execute();
     };
     const shop = await start({ handle });
-    await shop.db().enqueue(Work, 1);
-    await poll(shop.seen).toEqual([2]);
+    await shop.db().enqueue(WorkJob, 1);
+    await expectEventually(shop.seen).toEqual([2]);
   });
 
   it('runs jobs suspected of crashes one at a time, and dead-letters them if crashes repeat', async () => {
@@ -287,7 +297,7 @@ function leases(start): void {
     };
     const shop = await start({ effect });
     for (const interruptions of [1, 3]) {
-      await shop.db().enqueueAll(Work, range(3), { delayMs: hourMs });
+      await shop.db().enqueueAll(WorkJob, range(3), { delayMs: hourMs });
       await orphan(shop, { interruptions });
       await shop.all.runJobs();
     }
@@ -302,11 +312,15 @@ function leases(start): void {
     const seen = [];
     const effect = async (_, { signal }) => seen.push('begun') && seen.push(await untilAborted(signal));
     const shop = await start({ effect });
-    await enableEnqueuing(shop.db(), { service: 'shop', jobs: [Work] }, nodeHost({ faultsAllowed: false }));
-    const id = await shop.db().enqueue(Work, 1);
-    await poll(() => seen).toHaveLength(1);
+    await enableEnqueuing(
+      shop.db(),
+      { service: 'shop', jobs: [WorkJob] },
+      nodeHost({ faultsAllowed: false }),
+    );
+    const id = await shop.db().enqueue(WorkJob, 1);
+    await expectEventually(() => seen).toHaveLength(1);
     await shop.operate('cancel', { id });
-    await poll(() => seen).toEqual(['begun', 'The job was cancelled or taken over.']);
+    await expectEventually(() => seen).toEqual(['begun', 'The job was cancelled or taken over.']);
   });
 
   it('lets an attempt finish when its instance stops', async () => {
@@ -314,8 +328,8 @@ function leases(start): void {
     const shop = await start({
       effect: () => seen.push('begun') && sleep(600).then(() => seen.push('ended')),
     });
-    await shop.db().enqueue(Work, 1);
-    await poll(() => seen).toContain('begun');
+    await shop.db().enqueue(WorkJob, 1);
+    await expectEventually(() => seen).toContain('begun');
     await shop.all.stop('shop');
     await shop.add();
     await shop.all.runJobs();

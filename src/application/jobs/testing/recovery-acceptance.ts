@@ -3,7 +3,15 @@ import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { sql } from '../../../storage/database/index.ts';
 import { defineJob } from '../index.ts';
-import { Grouped, insert, poll, range, startJobService, untilAborted, Work } from './stage.ts';
+import {
+  expectEventually,
+  GroupedJob,
+  insertPayload,
+  range,
+  startJobService,
+  untilAborted,
+  WorkJob,
+} from './stage.ts';
 
 const hourMs = 3_600_000;
 const change = (shop, values) => shop.db().updateTable('holdfast_jobs').set(values).execute();
@@ -11,7 +19,7 @@ const change = (shop, values) => shop.db().updateTable('holdfast_jobs').set(valu
 /** Tests how jobs recover from requeueing, slow queues and database outages on a database engine. */
 export function recoveryAcceptance(database): void {
   const start = (job, others) =>
-    startJobService(database, { jobs: { work: { on: Work, ...job }, ...others } });
+    startJobService(database, { jobs: { work: { on: WorkJob, ...job }, ...others } });
   for (const [name, tests] of Object.entries({ returning, neighbours, stalls }))
     describe(name, { timeout: 30_000 }, () => tests(start));
 }
@@ -22,21 +30,21 @@ function returning(start): void {
     ['a dead instance has left', { state: 'running', owner: 'gone' }],
   ])('deduplicates against a job that %s', async (_, values) => {
     const shop = await start({ effect() {}, rate: { count: 1, perMs: hourMs } });
-    await shop.db().enqueue(Work, 0);
+    await shop.db().enqueue(WorkJob, 0);
     await shop.all.runJobs();
-    const id = await shop.db().enqueue(Work, 1, { key: 'k' });
+    const id = await shop.db().enqueue(WorkJob, 1, { key: 'k' });
     await change(shop, { ...values, slot: id });
     await shop.operate('retry', { id: 'all' });
-    await poll(shop.queue).toMatchObject({ due: 1 });
-    expect(await shop.db().enqueue(Work, 2, { key: 'k' })).toBe(id);
+    await expectEventually(shop.queue).toMatchObject({ due: 1 });
+    expect(await shop.db().enqueue(WorkJob, 2, { key: 'k' })).toBe(id);
   });
 
   it('does not start a job early that an instance with a fast clock has made ready', async () => {
-    const shop = await start({ handle: insert });
-    await shop.db().enqueue(Work, 1, { delayMs: hourMs });
+    const shop = await start({ handle: insertPayload });
+    await shop.db().enqueue(WorkJob, 1, { delayMs: hourMs });
     await change(shop, { state: 'ready' });
-    await shop.db().enqueue(Work, 2);
-    await poll(shop.seen).toContain(2);
+    await shop.db().enqueue(WorkJob, 2);
+    await expectEventually(shop.seen).toContain(2);
     expect(await shop.seen()).toEqual([2]);
     await shop.runAfter(hourMs + 1);
     expect(await shop.seen()).toEqual([2, 1]);
@@ -49,23 +57,23 @@ function neighbours(start): void {
     const gate = Promise.withResolvers();
     const effect = ({ payload }, { signal }) =>
       seen.push(payload) === 1 ? gate.promise : sleep(300, 0, { signal });
-    const shop = await start({ on: Grouped, effect, concurrency: 1 });
-    await shop.db().enqueueAll(Grouped, Array(4_000).fill(1), { delayMs: hourMs });
-    await shop.db().enqueue(Grouped, 100, { delayMs: hourMs + 1 });
+    const shop = await start({ on: GroupedJob, effect, concurrency: 1 });
+    await shop.db().enqueueAll(GroupedJob, Array(4_000).fill(1), { delayMs: hourMs });
+    await shop.db().enqueue(GroupedJob, 100, { delayMs: hourMs + 1 });
     shop.all.moveClock(2 * hourMs);
     const delayed = shop.db().selectFrom('holdfast_jobs').select('id').where('state', '=', 'delayed');
-    await poll(() => delayed.limit(1).execute()).toEqual([]);
+    await expectEventually(() => delayed.limit(1).execute()).toEqual([]);
     gate.resolve();
-    await poll(() => seen.slice(0, 2)).toEqual([1, 100]);
+    await expectEventually(() => seen.slice(0, 2)).toEqual([1, 100]);
   });
 
   it('claims few jobs of a slow queue at a time, although another queue is fast', async () => {
     const Slow = defineJob('slow', z.int());
     const shop = await start({ handle() {} }, { slow: { on: Slow, handle: () => sleep(200) } });
-    await shop.db().enqueueAll(Work, range(300));
+    await shop.db().enqueueAll(WorkJob, range(300));
     await shop.all.runJobs();
     await shop.db().enqueueAll(Slow, range(100));
-    await poll(async () => (await shop.queue()).running).toBeGreaterThan(0);
+    await expectEventually(async () => (await shop.queue()).running).toBeGreaterThan(0);
     expect((await shop.queue()).running).toBeLessThanOrEqual(4);
   });
 
@@ -80,7 +88,7 @@ function neighbours(start): void {
     };
     const shop = await start({ effect, instanceConcurrency: 300 });
     await Promise.all(
-      range(20).map((n) => shop.db().enqueueAll(Work, range(100, 100 * n), { priority: n % 3 })),
+      range(20).map((n) => shop.db().enqueueAll(WorkJob, range(100, 100 * n), { priority: n % 3 })),
     );
     await shop.all.runJobs();
     expect([peak, seen.sort((a, b) => a - b)]).toEqual([300, range(2_000)]);
@@ -105,21 +113,21 @@ function stalls(start): void {
     const effect = async (_, { signal }) =>
       seen.push('begun') === 1 && seen.push(await untilAborted(signal));
     const shop = await start({ effect });
-    await shop.db().enqueue(Work, 1);
-    await poll(() => seen).toHaveLength(1);
+    await shop.db().enqueue(WorkJob, 1);
+    await expectEventually(() => seen).toHaveLength(1);
     await change(shop, { interruptions: 3 });
     await sql`ALTER TABLE holdfast_job_members RENAME TO unreachable`.execute(shop.db());
-    await poll(() => seen).toHaveLength(2);
+    await expectEventually(() => seen).toHaveLength(2);
     await sql`ALTER TABLE unreachable RENAME TO holdfast_job_members`.execute(shop.db());
-    await poll(() => seen).toEqual(['begun', 'The attempt has lost its lease.', 'begun']);
+    await expectEventually(() => seen).toEqual(['begun', 'The attempt has lost its lease.', 'begun']);
   });
 
   it('commits a job whose handler runs for longer than a lease lasts', async () => {
     const handle = async (job, context) => {
-      for (const _ of range(13)) await insert(job, context).then(() => sleep(500));
+      for (const _ of range(13)) await insertPayload(job, context).then(() => sleep(500));
     };
     const shop = await start({ handle });
-    await shop.db().enqueue(Work, 1);
-    await poll(shop.seen).toHaveLength(13);
+    await shop.db().enqueue(WorkJob, 1);
+    await expectEventually(shop.seen).toHaveLength(13);
   });
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { insert, poll, range, startJobService } from './stage.ts';
+import { expectEventually, insertPayload, range, startJobService } from './stage.ts';
 
 const hourMs = 3_600_000;
-const handle = ({ dueAtMs }, context) => insert({ payload: dueAtMs }, context);
+const handle = ({ dueAtMs }, context) => insertPayload({ payload: dueAtMs }, context);
 const hourly = (more) => ({ schedules: { tick: { cron: '0 * * * *', handle, ...more } } });
 
 /** Tests the guarantees of schedules on a database engine. */
@@ -40,7 +40,7 @@ function dueTimes(start): void {
     const row = await shop.db().selectFrom('holdfast_job_queues').selectAll().executeTakeFirst();
     expect(row.fired).toBe((await shop.seen()).at(-1));
     await shop.operate('run', { name: 'tick' });
-    await poll(shop.hours).toEqual([1, 2, 3, expect.closeTo(3.5, 1)]);
+    await expectEventually(shop.hours).toEqual([1, 2, 3, expect.closeTo(3.5, 1)]);
   });
 
   it.each([
@@ -73,7 +73,7 @@ function dueTimes(start): void {
         const { nextMs } = await shop.queue();
         shop.moveTo(hour);
         await shop.operate('poll', {});
-        await poll(shop.queue).toMatchObject({
+        await expectEventually(shop.queue).toMatchObject({
           nextMs: nextMs + hourMs,
           ...(hour === 1 ? { running: 1 } : counts),
         });
@@ -92,7 +92,9 @@ function releases(start): void {
     await shop.runAt(1);
     // The newer instance clears the `contested` mark before its own schedule is due.
     const rows = shop.db().selectFrom('holdfast_job_queues').select(['schedule', 'contested']);
-    await poll(() => rows.execute()).toEqual([{ schedule: '15 * * * * (UTC)', contested: null }]);
+    await expectEventually(() => rows.execute()).toEqual([
+      { schedule: '15 * * * * (UTC)', contested: null },
+    ]);
     await shop.runAt(1.25);
     expect(await shop.hours()).toEqual([1.25]);
     await shop.all.stop('shop');
@@ -107,7 +109,7 @@ function releases(start): void {
     const yearMs = Date.now() + 365 * 24 * hourMs;
     await shop.db().updateTable('holdfast_job_queues').set({ schedule: 'yearly', next: yearMs }).execute();
     shop.moveTo(1);
-    await poll(shop.hours).toEqual([1]);
+    await expectEventually(shop.hours).toEqual([1]);
   });
 
   it('does not repeat a due time that a release with another schedule has fired', async () => {

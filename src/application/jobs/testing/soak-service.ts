@@ -1,4 +1,4 @@
-// The service of the soak test. No constraint hides a repeated effect.
+// The service of the soak test. Its table has no unique constraint, so a repeated effect shows as two rows.
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';

@@ -4,12 +4,13 @@ import { defineApi, implement } from '../../api/index.ts';
 import { startServices } from '../../api/testing/index.ts';
 import { defineJob } from '../index.ts';
 
-export const Work = defineJob('work', z.int());
-export const Grouped = defineJob('grouped', z.int(), { group: (n) => Math.floor(n / 100) });
+export const WorkJob = defineJob('work', z.int());
+export const GroupedJob = defineJob('grouped', z.int(), { group: (n) => Math.floor(n / 100) });
 
-export const poll = (read) => expect.poll(read, { timeout: 15_000, interval: 10 });
+export const expectEventually = (read) => expect.poll(read, { timeout: 15_000, interval: 10 });
 export const range = (count, from = 0) => Array.from({ length: count }, (_, n) => from + n);
-export const insert = ({ payload }, { tx }) => tx.insertInto('seen').values({ n: payload }).execute();
+export const insertPayload = ({ payload }, { tx }) =>
+  tx.insertInto('seen').values({ n: payload }).execute();
 export const untilAborted = (signal) =>
   new Promise((resolve) => signal.addEventListener('abort', () => resolve(signal.reason.message)));
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { checkCausal } from './check.ts';
 import { randomHistory } from './testing/random-history.ts';
-import { isAccepted, isCausal } from './testing/reference.ts';
+import { isAcceptedByReference, isCausal } from './testing/reference.ts';
 
 const seeds = 10_000;
 const longerSeeds = 500;
@@ -13,7 +13,7 @@ describe('the causal checker and the reference definition', () => {
       const history = randomHistory(seed);
       const isOk = checkCausal(history).ok;
       const isRight = isCausal(history);
-      if (isOk !== isAccepted(history) || (isRight && !isOk)) {
+      if (isOk !== isAcceptedByReference(history) || (isRight && !isOk)) {
         expect.fail(`randomHistory(${seed}): the checker says ${isOk}, the definition ${isRight}.`);
       }
       if (!isRight) wrong[isOk ? 'missed' : 'found']++;
@@ -29,7 +29,7 @@ describe('the causal checker and the reference definition', () => {
     for (let seed = 0; seed < longerSeeds; seed++) {
       const history = randomHistory(seed, 70);
       const isOk = checkCausal(history).ok;
-      expect(isOk, `randomHistory(${seed}, 70) accepted`).toBe(isAccepted(history));
+      expect(isOk, `randomHistory(${seed}, 70) accepted`).toBe(isAcceptedByReference(history));
       if (!isOk) wrong++;
     }
     expect(wrong).toBeGreaterThan(longerSeeds / 5);

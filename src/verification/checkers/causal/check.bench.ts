@@ -5,11 +5,11 @@ import { assert, must } from '../../../foundation/std/index.ts';
 import { checkCausal } from './check.ts';
 import { CausalHistory } from './history.ts';
 import { ModelStore } from './testing/model-store.ts';
-import { isAccepted } from './testing/reference.ts';
+import { isAcceptedByReference } from './testing/reference.ts';
 
 const checks: Readonly<Record<string, (history: CausalHistory) => boolean>> = {
   checker: (history) => checkCausal(history).ok,
-  reference: isAccepted,
+  reference: isAcceptedByReference,
 };
 
 const [checker, deletes, operationsText, roundsText] = process.argv.slice(2);

@@ -4,7 +4,7 @@ import { CausalHistory } from './history.ts';
 import { limits } from './limits.ts';
 import { ModelStore } from './testing/model-store.ts';
 import { historyOf, type RecordedOperation } from './testing/recorded.ts';
-import { parse } from './testing/story.ts';
+import { parseHistory } from './testing/story.ts';
 
 const seed = 7;
 
@@ -41,7 +41,7 @@ describe('consistent histories', () => {
   };
 
   it.each(Object.entries(stories))('accepts %s', (_, story) => {
-    expect(checkCausal(story === '' ? new CausalHistory() : parse(story))).toEqual({ ok: true });
+    expect(checkCausal(story === '' ? new CausalHistory() : parseHistory(story))).toEqual({ ok: true });
   });
 });
 

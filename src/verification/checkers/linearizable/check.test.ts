@@ -4,14 +4,14 @@ import { type KeyValueInput, keyValueModel } from './models/key-value.ts';
 import { type RegisterInput, type RegisterOutput, registerModel } from './models/register.ts';
 import { ticketModel } from './models/tickets.ts';
 import type { TimedOperation } from './operation.ts';
-import { simulate } from './testing/atomic-object.ts';
+import { simulateAtomicHistory } from './testing/atomic-object.ts';
 import { parseDrawnHistory, parseRegisterCall } from './testing/drawn.ts';
 import { AtomicRegister, AtomicStore, AtomicTickets } from './testing/objects.ts';
 
 const large = { seed: 7, clients: 10, operations: 100_000, lostShare: 0.01, takesMsMax: 100 };
 
 describe('a history of 100,000 operations by ten clients', () => {
-  const history = simulate(new AtomicStore(100), large);
+  const history = simulateAtomicHistory(new AtomicStore(100), large);
 
   it('a large history is linearizable for an atomic store of 100 keys', () => {
     expect(checkLinearizable(keyValueModel, history), 'seed 7').toEqual({ type: 'linearizable' });
@@ -30,9 +30,9 @@ describe('a history of 100,000 operations by ten clients', () => {
   });
 
   it('a large history is linearizable for an atomic register and an atomic counter', () => {
-    const register = simulate(new AtomicRegister(50), { ...large, lostShare: 0 });
+    const register = simulateAtomicHistory(new AtomicRegister(50), { ...large, lostShare: 0 });
     expect(checkLinearizable(registerModel(), register), 'seed 7').toEqual({ type: 'linearizable' });
-    const tickets = simulate(new AtomicTickets(150_000), large);
+    const tickets = simulateAtomicHistory(new AtomicTickets(150_000), large);
     expect(checkLinearizable(ticketModel(), tickets), 'seed 7').toEqual({ type: 'linearizable' });
   });
 });

@@ -4,11 +4,11 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { confineSql } from '../postgres/confinement.ts';
-import { programRespondingWith, project, responsesOf } from './testing/project.ts';
+import { programRespondingWith, responsesOf, temporaryProject } from './testing/project.ts';
 
 /** A project whose `.env` names decoys in place of a team's real servers. */
 async function withDecoys(files) {
-  const folder = project(files);
+  const folder = temporaryProject(files);
   const connections = [];
   const listen = async (...address) => {
     const server = createServer((socket) => connections.push(socket.destroy())).listen(...address);

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { simulate } from '../../../operations/scenario/index.ts';
 import { postgresUrl as postgres } from '../../../storage/database/testing/postgres/index.ts';
-import { entry, har } from './testing/har.ts';
-import { programRespondingWith, project, responsesOf } from './testing/project.ts';
+import { harDocumentOf, harEntry } from './testing/har.ts';
+import { programRespondingWith, responsesOf, temporaryProject } from './testing/project.ts';
 
 it('gives each instance behind the address its own packages, globals and handlers', async () => {
-  const folder = project({
+  const folder = temporaryProject({
     'node_modules/counter/index.js': 'let count = 0; module.exports = () => ++count;',
     'lib/aliased.custom': "module.exports = require('../esm.mjs');",
     'esm.mjs': 'export let count = 0; export const add = () => ++count;',
@@ -28,7 +28,7 @@ it('gives each instance behind the address its own packages, globals and handler
 });
 
 it('sends what a program writes to a scratch folder, which each seed finds empty', async () => {
-  const folder = project({
+  const folder = temporaryProject({
     'data/kept': 'real',
     'data/removed': 'real',
     'main.js': programRespondingWith(`
@@ -52,7 +52,7 @@ it('sends what a program writes to a scratch folder, which each seed finds empty
 });
 
 it('virtualizes time and UUIDs in the defaults and triggers of a dump, and notifies', async () => {
-  const folder = project({
+  const folder = temporaryProject({
     'dump.sql': String.raw`\restrict abc
       CREATE TABLE t (id uuid DEFAULT gen_random_uuid(), at timestamptz DEFAULT CURRENT_TIMESTAMP, note text);
       ALTER TABLE t OWNER TO production;
@@ -87,7 +87,7 @@ it('virtualizes time and UUIDs in the defaults and triggers of a dump, and notif
 });
 
 it("simulates a config's command that starts Node, which others find in the registry", async () => {
-  const folder = project({
+  const folder = temporaryProject({
     'package.json': { scripts: { start: 'GREETING=hi node -r ./first.js main loud' } },
     'first.js': "global.name = 'Ada';",
     'main.js': programRespondingWith('return [process.env.GREETING, name, process.argv[2]];'),
@@ -107,7 +107,9 @@ it("simulates a config's command that starts Node, which others find in the regi
 it('warns of a run that does not repeat, with the first difference', async () => {
   let runs = 0;
   const { warnings } = await simulate({
-    programs: { app: { main: 'main.js', cwd: project({ 'main.js': programRespondingWith('return 1;') }) } },
+    programs: {
+      app: { main: 'main.js', cwd: temporaryProject({ 'main.js': programRespondingWith('return 1;') }) },
+    },
     postgres,
     seeds: 1,
     faults: [],
@@ -120,7 +122,7 @@ it('warns of a run that does not repeat, with the first difference', async () =>
 });
 
 it('only warns when a call from OpenAPI needs an outside API', async () => {
-  const cwd = project({
+  const cwd = temporaryProject({
     'main.js': programRespondingWith("return fetch('https://pay.invalid').catch(() => 'refused');"),
     'api.json': { openapi: '3.1.0', paths: { '/': { get: {} } } },
   });
@@ -130,7 +132,7 @@ it('only warns when a call from OpenAPI needs an outside API', async () => {
 }, 60_000);
 
 it('lists folders, and reports a network and an idle event loop, as libraries expect', async () => {
-  const folder = project({
+  const folder = temporaryProject({
     'routes/a.js': '',
     'main.js': programRespondingWith(`
       const fs = require('fs');
@@ -155,7 +157,7 @@ it('lists folders, and reports a network and an idle event loop, as libraries ex
 });
 
 it('applies the up sections of an SQL file, and a function with semicolons in its body', async () => {
-  const folder = project({
+  const folder = temporaryProject({
     'schema.sql': [
       '-- migrate:up',
       'CREATE TABLE t (n int);',
@@ -178,9 +180,9 @@ it('applies the up sections of an SQL file, and a function with semicolons in it
 
 it('finds a race in a recorded program that checks the origin, and refuses with 500', async () => {
   const headers = { Origin: 'https://api.shop.invalid' };
-  const cwd = project({
+  const cwd = temporaryProject({
     'schema.sql': 'CREATE TABLE names (name text)',
-    'names.har': har(entry('POST /names', { headers })),
+    'names.har': harDocumentOf(harEntry('POST /names', { headers })),
     'main.js': `const pool = new (require('pg').Pool)({ connectionString: process.env.DATABASE_URL });
       require('express')().enable('trust proxy').post('/names', async ({ protocol, headers }, response) => {
         if (headers.origin !== protocol + '://' + headers.host) return response.sendStatus(403);
@@ -200,7 +202,7 @@ it('finds a race in a recorded program that checks the origin, and refuses with 
 }, 60_000);
 
 it('runs none of a program after the simulation has ended', async () => {
-  const folder = project({
+  const folder = temporaryProject({
     'main.js':
       programRespondingWith(`const spin = () => setImmediate(spin, (Math.spins = (Math.spins ?? 0) + 1));
       require('net').connect(25, 'mail.invalid').on('close', spin);
@@ -224,6 +226,6 @@ it.each([
   ["require('child_process').exec('true');", /main.js:1:\d+: it started a process/],
   ["require('./driver.node');", /main.js:1:\d+: it loaded driver.node, an addon that opens connections/],
 ])('says why %j cannot be simulated', async (code, message) => {
-  const folder = project({ 'main.js': code, 'driver.node': '\0connect\0' });
+  const folder = temporaryProject({ 'main.js': code, 'driver.node': '\0connect\0' });
   await expect(responsesOf(folder, { postgres })).rejects.toThrow(message);
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { DiskFile, DiskLock, DiskOutcome } from '../../../foundation/host/index.ts';
-import { type Stage, stage } from './testing/stage.ts';
+import { type DiskFixture, diskFixture } from './testing/stage.ts';
 
-const open = ({ host, ok }: Stage, path: string): DiskFile =>
+const open = ({ host, ok }: DiskFixture, path: string): DiskFile =>
   ok<DiskFile>((done) => host.disk.open(path, { create: true }, done));
 
-function write(at: Stage, path: string, bytes: Uint8Array, sync: 'nothing' | 'file' | 'both'): void {
+function write(at: DiskFixture, path: string, bytes: Uint8Array, sync: 'nothing' | 'file' | 'both'): void {
   const file = open(at, path);
   at.ok<void>((done) => file.write(0, bytes, done));
   if (sync !== 'nothing') at.ok<void>((done) => file.sync(done));
@@ -13,21 +13,21 @@ function write(at: Stage, path: string, bytes: Uint8Array, sync: 'nothing' | 'fi
 }
 
 /** Returns the contents of a file, or undefined if it does not exist. */
-function read(at: Stage, path: string): Uint8Array | undefined {
+function read(at: DiskFixture, path: string): Uint8Array | undefined {
   const opened = at.do<DiskFile>((done) => at.host.disk.open(path, { create: false }, done));
   return opened.ok ? at.ok<Uint8Array>((done) => opened.value.read(0, 1e6, done)) : undefined;
 }
 
-function powerCycle({ host }: Stage): void {
+function powerCycle({ host }: DiskFixture): void {
   host.crash('power');
   host.restart();
 }
 
 /** Runs the scenario with many seeds, and counts each distinct outcome. */
-function outcomes(play: (at: Stage) => string): Map<string, number> {
+function outcomes(play: (at: DiskFixture) => string): Map<string, number> {
   const seen = new Map<string, number>();
   for (let seed = 1; seed <= 200; seed++) {
-    const outcome = play(stage(seed));
+    const outcome = play(diskFixture(seed));
     seen.set(outcome, (seen.get(outcome) ?? 0) + 1);
   }
   return seen;
@@ -145,7 +145,7 @@ describe('a power cut', () => {
 });
 
 describe('a write-through write', () => {
-  const openThrough = ({ host, ok }: Stage, path: string): DiskFile =>
+  const openThrough = ({ host, ok }: DiskFixture, path: string): DiskFile =>
     ok<DiskFile>((done) => host.disk.open(path, { create: true, writeThrough: true }, done));
 
   it('a write-through write survives a power cut intact once it has completed', () => {
@@ -175,7 +175,7 @@ describe('a write-through write', () => {
   it('a write-through write may be readable after it fails, and still be lost in a power cut', () => {
     const seen = new Set<string>();
     for (let seed = 1; seed <= 300; seed++) {
-      const at = stage(seed, { writeFailureChance: 0.3 });
+      const at = diskFixture(seed, { writeFailureChance: 0.3 });
       const opened = at.do<DiskFile>((done) =>
         at.host.disk.open('/file', { create: true, writeThrough: true }, done),
       );
@@ -194,7 +194,7 @@ describe('a write-through write', () => {
   it('a write-through write does not keep a later sync from persisting other writes when it fails', () => {
     const seen = new Set<string>();
     for (let seed = 1; seed <= 300; seed++) {
-      const at = stage(seed, { writeFailureChance: 0.3 });
+      const at = diskFixture(seed, { writeFailureChance: 0.3 });
       const opened = [false, true].map((writeThrough) =>
         at.do<DiskFile>((done) => at.host.disk.open('/file', { create: true, writeThrough }, done)),
       );
@@ -225,7 +225,7 @@ describe('a write-through write', () => {
 describe('a lock', () => {
   it('a lock is released by a process crash or a power cut', () => {
     for (const kind of ['process', 'power'] as const) {
-      const at = stage(1);
+      const at = diskFixture(1);
       const lock = (): DiskOutcome<DiskLock> => at.do<DiskLock>((done) => at.host.disk.lock('/lock', done));
       expect(lock().ok).toBe(true);
       expect(lock()).toMatchObject({ failure: { kind: 'in-use' } });
@@ -238,7 +238,7 @@ describe('a lock', () => {
   it('a lock is released even if the release reports a disk error', () => {
     let failed = 0;
     for (let seed = 1; seed <= 20; seed++) {
-      const at = stage(seed, { readFailureChance: 0.5 });
+      const at = diskFixture(seed, { readFailureChance: 0.5 });
       const lock = (): DiskOutcome<DiskLock> => at.do<DiskLock>((done) => at.host.disk.lock('/lock', done));
       let first = lock();
       while (!first.ok) first = lock();
@@ -329,7 +329,7 @@ describe('a process crash without a power cut', () => {
   });
 
   it('a process crash lets a write in flight complete', () => {
-    const at = stage(1);
+    const at = diskFixture(1);
     const file = open(at, '/file');
     file.write(0, letters('a', 10), () => expect.unreachable());
     at.host.crash('process');
@@ -341,7 +341,7 @@ describe('a process crash without a power cut', () => {
 
 describe('disk faults', () => {
   it('a full disk rejects growth and new files, but allows overwrites and reads', () => {
-    const at = stage(1);
+    const at = diskFixture(1);
     write(at, '/file', letters('a', 100), 'both');
     const file = open(at, '/file');
     at.host.setDiskFull(true);
@@ -360,7 +360,7 @@ describe('disk faults', () => {
   });
 
   it('an injected disk fault fails and delays operations', () => {
-    const at = stage(1);
+    const at = diskFixture(1);
     write(at, '/file', letters('a', 100), 'both');
     at.host.faults.inject({ kind: 'disk', full: true, delayMs: 40 });
     const startMs = at.simulation.nowMs;
@@ -374,7 +374,7 @@ describe('disk faults', () => {
     const lengths = new Set<number>();
     let failures = 0;
     for (let seed = 1; seed <= 100; seed++) {
-      const at = stage(seed, { writeFailureChance: 0.3, readFailureChance: 0 });
+      const at = diskFixture(seed, { writeFailureChance: 0.3, readFailureChance: 0 });
       const opened = at.do<DiskFile>((done) => at.host.disk.open('/file', { create: true }, done));
       if (!opened.ok) continue;
       const outcome = at.do<void>((done) => opened.value.write(0, letters('a', 1000), done));
@@ -393,7 +393,7 @@ describe('disk faults', () => {
   it('data dropped by a failed sync is not restored by a later successful one', () => {
     const seen = new Set<string>();
     for (let seed = 1; seed <= 300; seed++) {
-      const at = stage(seed, { syncFailureChance: 0.3 });
+      const at = diskFixture(seed, { syncFailureChance: 0.3 });
       const file = open(at, '/file');
       const named = at.do<void>((done) => at.host.disk.syncDirectory('/', done));
       at.ok<void>((done) => file.write(0, letters('a', 2000), done));
@@ -410,7 +410,7 @@ describe('disk faults', () => {
   });
 
   it('corruption damages one sector permanently', () => {
-    const at = stage(1);
+    const at = diskFixture(1);
     expect(at.host.corruptDisk()).toBe(false);
     write(at, '/file', letters('a', 3000), 'both');
     expect(at.host.corruptDisk()).toBe(true);
@@ -424,7 +424,7 @@ describe('disk faults', () => {
   });
 
   it('a disk can be wiped or restored from an earlier image', () => {
-    const at = stage(1);
+    const at = diskFixture(1);
     write(at, '/file', letters('a', 100), 'both');
     const image = at.host.diskImage();
     write(at, '/file', letters('b', 100), 'both');

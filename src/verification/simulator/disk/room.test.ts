@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { Disk, DiskFile } from '../../../foundation/host/index.ts';
 import type { DiskProfile } from '../index.ts';
-import { type Stage, stage as stageOf } from './testing/stage.ts';
+import { type DiskFixture, diskFixture as stageOf } from './testing/stage.ts';
 
 const blockBytes = 4096;
 
-interface FileStage extends Stage {
+interface FileStage extends DiskFixture {
   readonly disk: Disk;
   readonly file: DiskFile;
   full(full: boolean): void;
@@ -13,7 +13,7 @@ interface FileStage extends Stage {
   write(position: number, length: number): string;
 }
 
-function stage(disk: Partial<DiskProfile> = {}, seed = 1): FileStage {
+function diskFixture(disk: Partial<DiskProfile> = {}, seed = 1): FileStage {
   const at = stageOf(seed, disk);
   const { host } = at;
   const file = at.ok<DiskFile>((done) => host.disk.open('/file', { create: true }, done));
@@ -31,7 +31,7 @@ function stage(disk: Partial<DiskProfile> = {}, seed = 1): FileStage {
 
 describe('a disk with limited capacity', () => {
   it('fails with full when its blocks run out, after writing what fits', () => {
-    const at = stage({ roomBytes: 3 * blockBytes });
+    const at = diskFixture({ roomBytes: 3 * blockBytes });
     expect(at.write(0, 2 * blockBytes)).toBe('ok');
     expect(at.write(2 * blockBytes, blockBytes + 1)).toBe('full');
     expect(at.do<number>((done) => at.file.size(done))).toEqual({ ok: true, value: 3 * blockBytes });
@@ -42,7 +42,7 @@ describe('a disk with limited capacity', () => {
   });
 
   it('frees the space of a removed file only once it is closed', () => {
-    const at = stage({ roomBytes: 3 * blockBytes });
+    const at = diskFixture({ roomBytes: 3 * blockBytes });
     at.write(0, 2 * blockBytes);
     at.do<void>((done) => at.disk.remove('/file', done));
     const opened = at.do<DiskFile>((done) => at.disk.open('/other', { create: true }, done));
@@ -57,7 +57,7 @@ describe('a disk with limited capacity', () => {
 
 describe('a full disk', () => {
   it('a full disk allows overwrites but no writes past the end of a file', () => {
-    const at = stage();
+    const at = diskFixture();
     at.write(0, 2 * blockBytes + 100);
     at.full(true);
     expect(at.write(0, 2 * blockBytes + 100)).toBe('ok');
@@ -70,7 +70,7 @@ describe('a full disk', () => {
   });
 
   it('a full disk rejects writes into holes left by an extension or a gap', () => {
-    const at = stage();
+    const at = diskFixture();
     at.write(0, 10);
     at.do<void>((done) => at.file.truncate(3 * blockBytes, done));
     at.write(4 * blockBytes, 10);
@@ -83,7 +83,7 @@ describe('a full disk', () => {
   });
 
   it('a full disk rejects writes to a range that was truncated and extended again', () => {
-    const at = stage();
+    const at = diskFixture();
     at.write(0, 2 * blockBytes);
     at.full(true);
     for (const length of [blockBytes, 2 * blockBytes]) {
@@ -96,7 +96,7 @@ describe('a full disk', () => {
   it('a full disk applies at most the part of a failed write that fits', () => {
     const lengths = new Set<number>();
     for (let seed = 1; seed <= 50; seed++) {
-      const at = stage({}, seed);
+      const at = diskFixture({}, seed);
       at.write(0, 100);
       at.full(true);
       expect(at.do<void>((done) => at.file.write(50, new Uint8Array(100), done)).ok).toBe(false);
@@ -110,7 +110,7 @@ describe('a full disk', () => {
   });
 
   it('a full disk rejects even overwrites on a copy-on-write file system', () => {
-    const at = stage({ copiesOnWrite: true });
+    const at = diskFixture({ copiesOnWrite: true });
     at.write(0, 100);
     at.full(true);
     expect(at.write(0, 1)).toBe('full');

@@ -7,7 +7,7 @@ import { defineSaga } from '../../../transactions/index.ts';
 import { defineApi, implement } from '../../index.ts';
 import { startServices } from '../../testing/index.ts';
 
-export const Noted = defineEvent('app.noted', z.int());
+export const NotedEvent = defineEvent('app.noted', z.int());
 const Requested = defineEvent('app.requested', z.int());
 const Work = defineJob('work', z.int());
 const terms = { input: z.int(), timeoutMs: 30_000 };
@@ -33,7 +33,7 @@ function serviceOf(migrations, work) {
 
   return implement(App, {
     database: { migrations },
-    publishes: [Noted, Requested],
+    publishes: [NotedEvent, Requested],
     jobs: { work: { on: Work, attemptsMax: 1, handle } },
     consumers: { work: { on: Requested, attemptsMax: 1, handle } },
     sagas: {
@@ -54,7 +54,7 @@ function serviceOf(migrations, work) {
 }
 
 /** Starts a service on PostgreSQL that can call `work(id, tx)` in each of the ways. */
-export async function startWays(migrations, work) {
+export async function startTransactionSourcesService(migrations, work) {
   const place = await newPostgres();
   const options = { database: async () => place, env: { LOG_LEVEL: 'silent' } };
   const app = await startServices([serviceOf(migrations, work)], options);

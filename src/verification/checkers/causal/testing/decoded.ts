@@ -3,7 +3,7 @@ import { at } from '../ints.ts';
 import { code } from '../operation.ts';
 import type { HistoryColumns } from '../recorder.ts';
 
-export interface Operation {
+export interface DecodedOperation {
   /** A stand-in represents the unknown delete that a read saw. */
   readonly type: 'put' | 'delete' | 'read' | 'stand-in';
   readonly isAcknowledged: boolean;
@@ -17,7 +17,7 @@ export const initial = -1;
 export const unreportedDelete = -2;
 
 export interface DecodedHistory {
-  readonly operations: readonly Operation[];
+  readonly operations: readonly DecodedOperation[];
   /** For each read, the write that it saw, or one of the negative constants above. */
   readonly source: readonly number[];
   /** Every value read was written, to that key; final states are equal. */
@@ -25,7 +25,7 @@ export interface DecodedHistory {
 }
 
 /** Converts a history to the form that the reference definition uses. */
-export function decode(history: CausalHistory): DecodedHistory {
+export function decodeHistory(history: CausalHistory): DecodedHistory {
   const columns = history.columns();
   const operations = [...columns.code.keys()].map((index) => operationOf(columns, index));
   const source = operations.map(({ type }, index) => {
@@ -41,7 +41,7 @@ export function decode(history: CausalHistory): DecodedHistory {
   return { operations, source, isWellFormed: isWellFormed && hasEqualFinals(columns) };
 }
 
-function operationOf(columns: HistoryColumns, index: number): Operation {
+function operationOf(columns: HistoryColumns, index: number): DecodedOperation {
   const kind = at(columns.code, index);
   const session = at(columns.session, index);
   const isRead = kind === code.get || kind === code.absent;

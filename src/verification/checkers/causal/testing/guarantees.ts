@@ -1,6 +1,6 @@
 import { must } from '../../../../foundation/std/index.ts';
 import type { ViolationKind } from '../kind.ts';
-import { type DecodedHistory, decode, unreportedDelete } from './decoded.ts';
+import { type DecodedHistory, decodeHistory, unreportedDelete } from './decoded.ts';
 import { historyOf, type RecordedOperation } from './recorded.ts';
 import { happensBefore } from './reference.ts';
 import type { Relation } from './relation.ts';
@@ -9,14 +9,14 @@ import type { Relation } from './relation.ts';
  * Which guarantees are broken by reads that return what was overwritten in their past, by the definitions
  * (Terry et al., 1994). Shares nothing with the checker but the history.
  */
-export class Guarantees {
+export class SessionGuarantees {
   readonly #recorded: readonly RecordedOperation[];
   readonly #decoded: DecodedHistory;
   readonly #past: Relation;
 
   constructor(recorded: readonly RecordedOperation[]) {
     this.#recorded = recorded;
-    this.#decoded = decode(historyOf(recorded));
+    this.#decoded = decodeHistory(historyOf(recorded));
     this.#past = happensBefore(this.#decoded);
   }
 

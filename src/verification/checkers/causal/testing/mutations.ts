@@ -1,7 +1,7 @@
 import type { CausalOperation } from '../history.ts';
 import type { ViolationKind } from '../kind.ts';
 import { unreportedDelete } from './decoded.ts';
-import { Guarantees } from './guarantees.ts';
+import { SessionGuarantees } from './guarantees.ts';
 import type { RecordedOperation } from './recorded.ts';
 
 /** A kind of store bug, modelled as a change to a correct history. */
@@ -22,7 +22,7 @@ function stale(name: string, kind: ViolationKind): Mutation {
     name,
     kind,
     *changed(operations) {
-      const guarantees = new Guarantees(operations);
+      const guarantees = new SessionGuarantees(operations);
       for (const read of readsOf(operations)) {
         for (const [write, { operation }] of operations.entries()) {
           if (operation.type !== 'put' || operation.key !== operations[read]?.operation.key) continue;
@@ -43,7 +43,7 @@ function lost(name: string, kind: ViolationKind): Mutation {
     name,
     kind,
     *changed(operations) {
-      const guarantees = new Guarantees(operations);
+      const guarantees = new SessionGuarantees(operations);
       const isDeleted = (key: string): boolean =>
         operations.some(({ operation }) => operation.type === 'delete' && operation.key === key);
       for (const read of readsOf(operations)) {
@@ -87,7 +87,7 @@ export const mutations: readonly Mutation[] = [
     changed: (operations) => exchanges(operations, isGet),
     isFit: (operations) => {
       const isDeleted = operations.some(({ operation }) => operation.type === 'delete');
-      return !isDeleted && new Guarantees(operations).broken()?.size === 0;
+      return !isDeleted && new SessionGuarantees(operations).broken()?.size === 0;
     },
   },
   {
@@ -171,7 +171,7 @@ export const mutations: readonly Mutation[] = [
 ];
 
 function breaksOnly(operations: readonly RecordedOperation[], kind: ViolationKind): boolean {
-  const broken = new Guarantees(operations).broken();
+  const broken = new SessionGuarantees(operations).broken();
   return broken !== undefined && isOnly(broken, kind);
 }
 

@@ -1,5 +1,11 @@
 import type { CausalHistory } from '../history.ts';
-import { type DecodedHistory, decode, initial, type Operation, unreportedDelete } from './decoded.ts';
+import {
+  type DecodedHistory,
+  type DecodedOperation,
+  decodeHistory,
+  initial,
+  unreportedDelete,
+} from './decoded.ts';
 import { Relation } from './relation.ts';
 
 /**
@@ -10,7 +16,7 @@ import { Relation } from './relation.ts';
 
 /** Whether the history is causally consistent for some choice of the deletes that its empty reads saw. */
 export function isCausal(history: CausalHistory): boolean {
-  const { operations, source, isWellFormed } = decode(history);
+  const { operations, source, isWellFormed } = decodeHistory(history);
   const tryFrom = (first: number, chosen: readonly number[]): boolean => {
     // A history that is inconsistent with some reads unresolved stays inconsistent.
     if (!isConsistent({ operations, source: chosen })) return false;
@@ -25,8 +31,8 @@ export function isCausal(history: CausalHistory): boolean {
 }
 
 /** Whether the checker should accept the history. It infers only forced choices: see absent.ts. */
-export function isAccepted(history: CausalHistory): boolean {
-  const { operations, isWellFormed } = decode(history);
+export function isAcceptedByReference(history: CausalHistory): boolean {
+  const { operations, isWellFormed } = decodeHistory(history);
   const source = isWellFormed ? resolveReadSources(history) : undefined;
   return source !== undefined && isConsistent(withStandIns({ operations, source }));
 }
@@ -36,7 +42,7 @@ export function isAccepted(history: CausalHistory): boolean {
  * seen. Returns undefined if such a get has no possible source, or the causal order has a cycle.
  */
 export function resolveReadSources(history: CausalHistory): readonly number[] | undefined {
-  const { operations, source } = decode(history);
+  const { operations, source } = decodeHistory(history);
   const settled = [...source];
   for (let isNew = true; isNew; ) {
     isNew = false;
@@ -78,7 +84,11 @@ function isConsistent({ operations, source }: SourcedHistory): boolean {
 function withStandIns({ operations, source }: SourcedHistory): SourcedHistory {
   const open = unsettled({ operations, source }, happensBefore({ operations, source }));
   const standIns = open.map(
-    (read): Operation => ({ ...(operations[read] as Operation), type: 'stand-in', before: [] }),
+    (read): DecodedOperation => ({
+      ...(operations[read] as DecodedOperation),
+      type: 'stand-in',
+      before: [],
+    }),
   );
   const seen = source.map((saw, read) =>
     open.includes(read) ? operations.length + open.indexOf(read) : saw,
@@ -98,7 +108,7 @@ function unsettled({ operations, source }: SourcedHistory, past: Relation): read
 }
 
 function isPossible(
-  operations: readonly Operation[],
+  operations: readonly DecodedOperation[],
   past: Relation,
   write: number,
   read: number,
@@ -111,14 +121,18 @@ function isPossible(
 }
 
 /** The writes of a read's key that happened before it. */
-function writesBefore(operations: readonly Operation[], past: Relation, read: number): readonly number[] {
+function writesBefore(
+  operations: readonly DecodedOperation[],
+  past: Relation,
+  read: number,
+): readonly number[] {
   return [...operations.keys()].filter((write) => {
     const isOfKey = operations[write]?.type !== 'read' && operations[write]?.key === operations[read]?.key;
     return isOfKey && past.has(write, read);
   });
 }
 
-function deletesOf(operations: readonly Operation[], read: number): readonly number[] {
+function deletesOf(operations: readonly DecodedOperation[], read: number): readonly number[] {
   return [...operations.keys()].filter(
     (other) => operations[other]?.type === 'delete' && operations[other].key === operations[read]?.key,
   );

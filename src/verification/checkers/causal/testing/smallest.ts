@@ -1,7 +1,7 @@
 import { must } from '../../../../foundation/std/index.ts';
 import type { CausalOperation } from '../history.ts';
 import type { Mark } from '../recorder.ts';
-import { Guarantees } from './guarantees.ts';
+import { SessionGuarantees } from './guarantees.ts';
 import { historyOf, type RecordedOperation } from './recorded.ts';
 import { isCausal } from './reference.ts';
 
@@ -45,7 +45,7 @@ export function isInconsistent(operations: readonly RecordedOperation[], way: Vi
 
 function isWrongIn(operations: readonly RecordedOperation[], way: ViolationCategory): boolean {
   if (way === 'conflict') return !isCausal(historyOf(operations));
-  const guarantees = new Guarantees(operations);
+  const guarantees = new SessionGuarantees(operations);
   if (way === 'circular') return !guarantees.isAcyclic();
   return [...guarantees.brokenReads()].some(([read]) => {
     const hasSeen = seenBy(must(operations[read], 'a read').operation) !== undefined;

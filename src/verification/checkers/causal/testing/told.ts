@@ -1,8 +1,8 @@
 import { checkCausal } from '../check.ts';
-import { parse } from './story.ts';
+import { parseHistory } from './story.ts';
 
 /** Returns the checker's explanation of a history, given in the form of story.ts. */
 export function explanationOfStory(story: string): readonly string[] {
-  const verdict = checkCausal(parse(story));
+  const verdict = checkCausal(parseHistory(story));
   return verdict.ok ? ['consistent'] : verdict.violation.lines;
 }

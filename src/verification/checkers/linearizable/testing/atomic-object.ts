@@ -33,7 +33,7 @@ interface Planned<Input> {
  * takes effect at some moment between its call and its return; one whose response is lost at some later
  * moment, or never. Times are integers, so that some coincide. The same seed gives the same history.
  */
-export function simulate<Input, Output>(
+export function simulateAtomicHistory<Input, Output>(
   object: AtomicObject<Input, Output>,
   options: ClientsOptions,
 ): readonly TimedOperation<Input, Output>[] {

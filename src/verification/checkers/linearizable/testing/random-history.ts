@@ -3,7 +3,7 @@ import { keyValueModel } from '../models/key-value.ts';
 import { registerModel } from '../models/register.ts';
 import { ticketModel } from '../models/tickets.ts';
 import type { TimedOperation } from '../operation.ts';
-import { type AtomicObject, simulate } from './atomic-object.ts';
+import { type AtomicObject, simulateAtomicHistory } from './atomic-object.ts';
 import { AtomicRegister, AtomicStore, AtomicTickets } from './objects.ts';
 
 /** Generates a short history of an atomic object, usually with a mutation. */
@@ -21,7 +21,7 @@ export function linearizableHistory<Input, Output>(
   prng: Prng,
   object: AtomicObject<Input, Output>,
 ): readonly TimedOperation<Input, Output>[] {
-  return simulate(object, {
+  return simulateAtomicHistory(object, {
     seed: prng.u32(),
     clients: 1 + prng.below(4),
     operations: 3 + prng.below(6),

@@ -2,7 +2,7 @@ import { must, Prng } from '../../../../foundation/std/index.ts';
 import {
   type AtomicObject,
   type ClientsOptions,
-  simulate,
+  simulateAtomicHistory,
 } from '../../linearizable/testing/atomic-object.ts';
 import type { Append, LogEntry, LogHistory, NumberRead } from '../history.ts';
 
@@ -42,7 +42,7 @@ export function correctHistory(
   const log = new ModelLog(options.seed, contents, refusedShare);
   const appends: Append[] = [];
   const reads: NumberRead[] = [];
-  for (const { client, callMs, input, answer } of simulate(log, options)) {
+  for (const { client, callMs, input, answer } of simulateAtomicHistory(log, options)) {
     if ('append' in input)
       appends.push({ client, callMs, input: input.append, answer: answer as Append['answer'] });
     else reads.push({ client, callMs, input: input.read, answer: answer as NumberRead['answer'] });
@@ -67,6 +67,6 @@ export function shortHistory(seed: number): LogHistory {
   return correctHistory(options, 1 + prng.below(4), prng.chance(0.5) ? 0 : 0.2);
 }
 
-export function pick<T>(prng: Prng, list: readonly T[]): T {
+export function pickRandom<T>(prng: Prng, list: readonly T[]): T {
   return must(list[prng.below(list.length)], 'one of them');
 }

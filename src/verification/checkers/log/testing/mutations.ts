@@ -1,7 +1,7 @@
 import type { Prng } from '../../../../foundation/std/index.ts';
 import type { Append, LogEntry, LogHistory, NumberRead } from '../history.ts';
 import type { LogViolationKind } from '../violation.ts';
-import { pick } from './model-log.ts';
+import { pickRandom } from './model-log.ts';
 
 /** A kind of log bug, modelled as a change to a correct history. */
 export interface Mutation {
@@ -54,7 +54,7 @@ export const mutations: readonly Mutation[] = [
     changed: (history, prng) =>
       withLog(history, (log) => {
         if (log.length === 0) return undefined;
-        return log.toSpliced(prng.below(log.length + 1), 0, pick(prng, log));
+        return log.toSpliced(prng.below(log.length + 1), 0, pickRandom(prng, log));
       }),
   },
   {
@@ -122,7 +122,7 @@ export const mutations: readonly Mutation[] = [
 
 function numberedOf({ appends }: LogHistory, prng: Prng): Append | undefined {
   const numbered = appends.filter(({ answer }) => typeof answer?.output === 'number');
-  return numbered.length === 0 ? undefined : pick(prng, numbered);
+  return numbered.length === 0 ? undefined : pickRandom(prng, numbered);
 }
 
 function answering(history: LogHistory, one: Append, output: number | 'failed'): LogHistory {
@@ -136,7 +136,7 @@ function changedRead(
   change: (answer: NonNullable<NumberRead['answer']>) => NonNullable<NumberRead['answer']>,
 ): LogHistory | undefined {
   const answered = history.reads.filter(({ answer }) => answer !== undefined);
-  const one = answered.length === 0 ? undefined : pick(prng, answered);
+  const one = answered.length === 0 ? undefined : pickRandom(prng, answered);
   if (one?.answer === undefined) return undefined;
   const changed = { ...one, answer: change(one.answer) };
   return { ...history, reads: history.reads.with(history.reads.indexOf(one), changed) };

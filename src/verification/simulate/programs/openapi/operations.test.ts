@@ -5,11 +5,11 @@ import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { Prng } from '../../../../foundation/std/index.ts';
 import { valueFor } from '../../generated/schema-values.ts';
-import { project } from '../testing/project.ts';
+import { temporaryProject } from '../testing/project.ts';
 import { readOpenApi } from './operations.ts';
 
 const read = (content, others) =>
-  readOpenApi(join(project({ 'api.yaml': content, ...others }), 'api.yaml'), 'app');
+  readOpenApi(join(temporaryProject({ 'api.yaml': content, ...others }), 'api.yaml'), 'app');
 
 const document = `
 openapi: 3.0.3

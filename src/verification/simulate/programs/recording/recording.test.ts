@@ -2,17 +2,17 @@ import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { entry, har } from '../testing/har.ts';
-import { project } from '../testing/project.ts';
+import { harDocumentOf, harEntry } from '../testing/har.ts';
+import { temporaryProject } from '../testing/project.ts';
 import { Recording } from './recording.ts';
 
-const saved = (content) => join(project({ 'a.har': content }), 'a.har');
+const saved = (content) => join(temporaryProject({ 'a.har': content }), 'a.har');
 const read = (content) => new Recording(saved(content), 'app');
 const after = async (recording, ...replies) =>
   (await recording.propose({ history: replies.map((reply) => ({ reply })) }))[0];
 
 const token = 'recorded.token.0123456789';
-const signIn = entry('POST /login', {
+const signIn = harEntry('POST /login', {
   body: { password: 'two words' },
   headers: { Origin: 'https://www.shop.invalid' },
   reply: { token, user: { id: 7 } },
@@ -21,18 +21,20 @@ const signIn = entry('POST /login', {
 const signedIn = { body: { token: 'new', user: { id: 1 } }, cookies: { sid: 'fresh' } };
 
 it('drops assets, preflights and other origins', () => {
-  const tracker = entry('POST /collect', { origin: 'https://tracker.invalid' });
-  const { operations } = read(har(tracker, tracker, entry('GET /app.js'), entry('OPTIONS /login'), signIn));
+  const tracker = harEntry('POST /collect', { origin: 'https://tracker.invalid' });
+  const { operations } = read(
+    harDocumentOf(tracker, tracker, harEntry('GET /app.js'), harEntry('OPTIONS /login'), signIn),
+  );
   expect(operations.map(({ name }) => name)).toEqual(['POST /login']);
 });
 
 it('carries ids by their names, and tokens and cookies, but no other equal number', async () => {
   const recording = read(
-    har(
+    harDocumentOf(
       signIn,
-      entry('POST /carts', { replyHeaders: { Location: '/carts/7' } }),
-      entry('GET /products', { reply: [{ id: 6 }, { id: 7 }] }),
-      entry('PUT /carts/7?userId=7', {
+      harEntry('POST /carts', { replyHeaders: { Location: '/carts/7' } }),
+      harEntry('GET /products', { reply: [{ id: 6 }, { id: 7 }] }),
+      harEntry('PUT /carts/7?userId=7', {
         body: { productId: 7, quantity: 7 },
         headers: { Authorization: `Bearer ${token}`, Cookie: 'sid=old-session; theme=dark' },
       }),
@@ -50,44 +52,49 @@ it('carries ids by their names, and tokens and cookies, but no other equal numbe
 it('carries a token that was issued with its scheme', async () => {
   const data = `Bearer ${token}`;
   const recording = read(
-    har(entry('POST /login', { reply: { data } }), entry('GET /me', { headers: { Authorization: data } })),
+    harDocumentOf(
+      harEntry('POST /login', { reply: { data } }),
+      harEntry('GET /me', { headers: { Authorization: data } }),
+    ),
   );
   const { caller } = await after(recording, { body: { data: 'Bearer new' } });
   expect(caller.headers.authorization).toBe('Bearer new');
 });
 
 it('carries the hidden field of a form', async () => {
-  const page = entry('GET /');
+  const page = harEntry('GET /');
   page.response.content = { mimeType: 'text/html', text: `<input name=_csrf value=${token}>` };
-  const recording = read(har(page, entry('POST /login', { body: { _csrf: token } })));
+  const recording = read(harDocumentOf(page, harEntry('POST /login', { body: { _csrf: token } })));
   const { input } = await after(recording, { body: '<input value="new" name="_csrf">' });
   expect(input.body).toEqual({ _csrf: 'new' });
 });
 
 it('signs in the requests of a recording that the browser has sanitized', async () => {
-  const { caller } = await after(read(har(signIn, entry('GET /me'))), signedIn);
+  const { caller } = await after(read(harDocumentOf(signIn, harEntry('GET /me'))), signedIn);
   expect(caller).toMatchObject({ token: 'new', cookies: { sid: 'fresh' } });
 });
 
 it('hides recorded credentials, also when they are encoded or cut off', () => {
   const text = `"two words" a=two+words old-session ${token.slice(0, 18)} 7`;
-  expect(read(har(signIn)).redact(text)).toBe('"[hidden]" a=[hidden] [hidden] [hidden] 7');
+  expect(read(harDocumentOf(signIn)).redact(text)).toBe('"[hidden]" a=[hidden] [hidden] [hidden] 7');
 });
 
 it.each(['utf8', 'utf16le'])('reads %s with a byte order mark', (encoding) => {
-  expect(read(Buffer.from(`\ufeff${JSON.stringify(har(signIn))}`, encoding)).operations).toHaveLength(1);
+  expect(
+    read(Buffer.from(`\ufeff${JSON.stringify(harDocumentOf(signIn))}`, encoding)).operations,
+  ).toHaveLength(1);
 });
 
 it.each([
   ['not valid JSON', '{"log": {"entr'],
   ['is a zip archive', 'PK\x03\x04'],
-  ['At log.entries.0.request', har({})],
-  ['has no answered requests', har(entry('GET /a.css'))],
+  ['At log.entries.0.request', harDocumentOf({})],
+  ['has no answered requests', harDocumentOf(harEntry('GET /a.css'))],
   [
     'nested more than 200 levels',
-    har(entry('GET /', { reply: JSON.parse('['.repeat(300) + ']'.repeat(300)) })),
+    harDocumentOf(harEntry('GET /', { reply: JSON.parse('['.repeat(300) + ']'.repeat(300)) })),
   ],
-  ['Record at most 500', har(...Array(501).fill(signIn))],
+  ['Record at most 500', harDocumentOf(...Array(501).fill(signIn))],
 ])('refuses a file with "%s"', (message, content) => {
   expect(() => read(content)).toThrow(message);
 });

@@ -1,7 +1,7 @@
 const pairs = (record = {}) => Object.entries(record).map(([name, value]) => ({ name, value }));
 
 /** An entry of a HAR file, for a line such as `POST /orders`. */
-export function entry(
+export function harEntry(
   line,
   { body, headers, reply, replyHeaders, origin = 'https://api.shop.invalid' } = {},
 ) {
@@ -13,4 +13,4 @@ export function entry(
   };
 }
 
-export const har = (...entries) => ({ log: { entries } });
+export const harDocumentOf = (...entries) => ({ log: { entries } });

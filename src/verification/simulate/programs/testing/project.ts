@@ -7,7 +7,7 @@ import { simulate } from '../../../../operations/scenario/index.ts';
 const root = join(import.meta.dirname, '../../../../..');
 
 /** A folder with these files and a few packages, which is removed after the test. */
-export function project(files) {
+export function temporaryProject(files) {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-program-')));
   onTestFinished(() => rmSync(folder, { recursive: true }));
 

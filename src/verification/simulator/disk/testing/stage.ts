@@ -7,7 +7,7 @@ import {
   type Simulation,
 } from '../../index.ts';
 
-export interface Stage {
+export interface DiskFixture {
   readonly simulation: Simulation;
   readonly host: SimulatedHost;
   /** Runs one operation to its completion. */
@@ -17,7 +17,7 @@ export interface Stage {
 }
 
 /** A fault-free simulation with one host and the given disk profile. */
-export function stage(seed: number, disk: Partial<DiskProfile> = {}): Stage {
+export function diskFixture(seed: number, disk: Partial<DiskProfile> = {}): DiskFixture {
   const simulation = createSimulation({ seed, profile: { ...calm, disk: { ...calm.disk, ...disk } } });
   const host = simulation.host('a');
   const run = <T>(begin: (done: Done<T>) => void): DiskOutcome<T> => {
