@@ -2,6 +2,12 @@ import type { Clock } from '../../foundation/host/index.ts';
 
 const batchLengthMax = 128;
 
+/** A write that takes longer shows that the database or the process is busy. */
+const quickWriteMs = 2;
+const gatherMsMax = 15;
+/** A batch of this length is not worth delaying. */
+const gatheredLength = 8;
+
 interface Entry<Row> {
   readonly row: Row;
   readonly resolve: (wasWritten: boolean) => void;
@@ -28,14 +34,24 @@ export class Batcher<Row extends { readonly id: string }> {
     });
   }
 
+  /**
+   * A commit costs far more than a row. So after a slow write, a few rows that have had to wait for it wait
+   * about as long again for others. The row of a single caller never does.
+   */
+  #gatherMs(writeMs: number): number {
+    if (this.#queue.length >= gatheredLength) return 0;
+    return Math.min(Math.max(0, writeMs - quickWriteMs), gatherMsMax);
+  }
+
   /** Flushing from a timer keeps the statement from inheriting the deadline of the first row's request. */
-  #schedule(): void {
+  #schedule(delayMs = 0): void {
     if (this.#isBusy || this.#queue.length === 0) return;
     this.#isBusy = true;
-    this.#clock.setTimer(0, () => void this.#flush());
+    this.#clock.setTimer(delayMs, () => void this.#flush());
   }
 
   async #flush(): Promise<void> {
+    const startMs = this.#clock.nowMs();
     const batch = this.#queue.splice(0, batchLengthMax);
 
     // Of two writes to one row, only the first is sent. The second resolves to false, as after a conflict.
@@ -58,6 +74,6 @@ export class Batcher<Row extends { readonly id: string }> {
     }
 
     this.#isBusy = false;
-    this.#schedule();
+    this.#schedule(this.#gatherMs(this.#clock.nowMs() - startMs));
   }
 }

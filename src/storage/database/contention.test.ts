@@ -5,7 +5,9 @@ import { limits } from './limits.ts';
 /** Its timers fire only when the test says so. */
 function stage() {
   const timers = new Set<() => void>();
-  const setTimer = (_delayMs, fire) => {
+  const delaysMs = [];
+  const setTimer = (delayMs, fire) => {
+    delaysMs.push(delayMs);
     timers.add(fire);
     return { cancel: () => timers.delete(fire) };
   };
@@ -14,7 +16,12 @@ function stage() {
   const conflict = (count) => {
     for (let index = 0; index < count; index++) take()('conflict');
   };
-  return { take, conflict, timers };
+  const succeed = (count) => {
+    for (let index = 0; index < count; index++) take()('other');
+  };
+  /** Leaves its turns open, so it ends a test. */
+  const limit = () => Array.from({ length: 50 }, () => take()).findIndex(mustWait);
+  return { take, conflict, succeed, limit, timers, delaysMs };
 }
 
 const mustWait = (turn) => turn instanceof Promise;
@@ -48,4 +55,36 @@ it('lifts the limit after enough successes', () => {
   for (let index = 0; index < successCount; index++) take()('other');
 
   expect(Array.from({ length: 50 }, () => take()).some(mustWait)).toBe(false);
+});
+
+it('keeps raising the limit while one transaction in fifty conflicts', () => {
+  const { conflict, succeed, limit } = stage();
+  conflict(3);
+  for (let round = 0; round < 10; round++) {
+    succeed(49);
+    conflict(1);
+  }
+
+  expect(limit()).toBeGreaterThan(3);
+});
+
+it('waits twice as long before it tries a limit again that has failed', () => {
+  const limitAfter = (successCount) => {
+    const { conflict, succeed, limit } = stage();
+    conflict(3);
+    succeed(limits.throttleSuccessesPerStep);
+    conflict(2);
+    succeed(successCount);
+    return limit();
+  };
+
+  expect(limitAfter(2 * limits.throttleSuccessesPerStep - 1)).toBe(1);
+  expect(limitAfter(2 * limits.throttleSuccessesPerStep)).toBe(2);
+});
+
+it('lengthens the turns, up to a bound, while transactions conflict at a limit of one', () => {
+  const { conflict, delaysMs } = stage();
+  conflict(8);
+
+  expect(delaysMs).toEqual([50, 50, 50, 100, 200, 200, 200]);
 });

@@ -9,8 +9,8 @@ export type EndTurn = (outcome: 'conflict' | 'other') => void;
  * locks whole index pages, so on a small table unrelated transactions abort each other, as those on one hot
  * row do. A short wait costs less than running again.
  *
- * The limit halves at each conflict and grows slowly with successes, until it is lifted. It only delays the
- * start of a transaction, so it changes no result.
+ * The limit halves while conflicts are frequent, and grows slowly with successes until it is lifted. It only
+ * delays the start of a transaction, so it changes no result.
  */
 export class Contention {
   readonly #clock: Clock;
@@ -23,12 +23,16 @@ export class Contention {
 
   /** Returns at once for a kind without recent conflicts. The caller must end the turn exactly once. */
   takeTurn(kind: () => string): EndTurn | Promise<EndTurn> {
-    const throttle = this.#throttles.size === 0 ? undefined : this.#throttles.get(kind());
+    const throttle = this.isThrottled(kind) ? this.#throttles.get(kind()) : undefined;
     if (throttle !== undefined) return throttle.takeTurn();
 
     return (outcome) => {
       if (outcome === 'conflict') this.#throttleOf(kind())?.conflicted();
     };
+  }
+
+  isThrottled(kind: () => string): boolean {
+    return this.#throttles.size > 0 && this.#throttles.has(kind());
   }
 
   #throttleOf(kind: string): Throttle | undefined {
@@ -46,8 +50,12 @@ class Throttle {
   readonly #onLifted: () => void;
   readonly #waiting: ((end: EndTurn) => void)[] = [];
   #limit: number = limits.throttledConcurrencyMax;
+  #turnMs: number = limits.throttledTurnMs;
   #runningCount = 0;
-  #successCount = 0;
+  /** The successes since the limit last changed, less the cost of the conflicts. */
+  #credit = 0;
+  #creditPerStep: number = limits.throttleSuccessesPerStep;
+  #hasJustGrown = false;
 
   constructor(clock: Clock, onLifted: () => void) {
     this.#clock = clock;
@@ -61,8 +69,15 @@ class Throttle {
 
   conflicted(): void {
     if (this.#limit === Number.POSITIVE_INFINITY) return;
+    this.#credit -= limits.throttleConflictCost;
+    if (this.#credit >= 0) return;
+
+    if (this.#hasJustGrown) {
+      this.#creditPerStep = Math.min(2 * this.#creditPerStep, limits.throttleSuccessesPerStepMax);
+    }
+    this.#hasJustGrown = false;
     this.#limit = Math.max(1, Math.floor(this.#limit / 2));
-    this.#successCount = 0;
+    this.#credit = 0;
   }
 
   #begin(): EndTurn {
@@ -71,30 +86,47 @@ class Throttle {
     const leave = (): void => {
       if (isRunning) this.#runningCount -= 1;
       isRunning = false;
-      while (this.#waiting.length > 0 && this.#runningCount < this.#limit)
-        this.#waiting.shift()?.(this.#begin());
+      this.#admitWaiting();
     };
 
     // A slow transaction must not hold up the others, which it may even be waiting for.
-    const timer = this.#clock.setTimer(limits.throttledTurnMs, () => {
-      this.#successCount += limits.throttleSuccessesPerStep / limits.throttleSlowTurnsPerStep;
-      this.#growIfDue();
+    const timer = this.#clock.setTimer(this.#turnMs, () => {
+      this.#earn(this.#creditPerStep / limits.throttleSlowTurnsPerStep);
       leave();
     });
 
     return (outcome) => {
       timer.cancel();
-      if (outcome === 'conflict') this.conflicted();
-      else this.#successCount += 1;
-      this.#growIfDue();
+      if (outcome === 'other') this.#earn(1);
+      else this.#conflictedInTurn();
       leave();
     };
   }
 
-  #growIfDue(): void {
-    if (this.#successCount < limits.throttleSuccessesPerStep) return;
-    this.#successCount = 0;
+  /** At a limit of one, a transaction of this instance overlaps with another only if its turn ran out. */
+  #conflictedInTurn(): void {
+    if (this.#limit === 1) this.#turnMs = Math.min(2 * this.#turnMs, limits.throttledTurnMsMax);
+    this.conflicted();
+  }
+
+  #admitWaiting(): void {
+    while (this.#waiting.length > 0 && this.#runningCount < this.#limit) {
+      this.#waiting.shift()?.(this.#begin());
+    }
+  }
+
+  #earn(credit: number): void {
+    this.#credit += credit;
+    if (this.#credit < this.#creditPerStep) return;
+
+    if (this.#hasJustGrown) {
+      this.#creditPerStep = limits.throttleSuccessesPerStep;
+      this.#turnMs = limits.throttledTurnMs;
+    }
+    this.#hasJustGrown = true;
     this.#limit += 1;
+    // The new limit survives one early conflict.
+    this.#credit = limits.throttleConflictCost;
     if (this.#limit !== limits.throttledConcurrencyMax + 1) return;
 
     this.#limit = Number.POSITIVE_INFINITY;

@@ -10,11 +10,16 @@ export const limits = {
   backoffMsMax: 64,
   /** After a conflict, half this many transactions of its kind may run at once. A higher limit is lifted. */
   throttledConcurrencyMax: 8,
-  /** The limit grows by one after this many transactions without a conflict, or this many slow ones. */
+  /** A conflict cancels out this many successes, so about 6 % of conflicts are tolerated. */
+  throttleConflictCost: 15,
+  /** The limit grows by one after this many successes. They double while a higher limit keeps failing. */
   throttleSuccessesPerStep: 100,
+  throttleSuccessesPerStepMax: 400,
+  /** It also grows after this many slow transactions. */
   throttleSlowTurnsPerStep: 4,
-  /** A transaction that takes longer no longer counts towards the limit. */
+  /** A transaction that takes longer no longer counts towards the limit. Conflicts lengthen this time. */
   throttledTurnMs: 50,
+  throttledTurnMsMax: 200,
   throttledKindsMax: 1_000,
   /** A deferred statement that has found no other to travel with is sent after this long. */
   deferredMs: 10,
@@ -73,8 +78,9 @@ export const limits = {
   /** A connection discards its prepared statements when it has this many, or when they are this old. */
   preparedMax: 200,
   preparedMs: 5_000,
-  /** The least time between two signals of one instance. */
+  /** The least time between two signals of one instance. It doubles while they keep coming. */
   signalMs: 5,
+  signalMsMax: 20,
   /** How often a connection checks whether a response is overdue. */
   watchdogMs: 100,
   /** The interval between health checks of a server, with and without a writable primary. */

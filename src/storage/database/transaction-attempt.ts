@@ -96,8 +96,19 @@ export class TransactionAttempt<Tables> {
 
   async #connect(connection: Connection): Promise<void> {
     const { settings, contention, kindOf } = this.#options;
-    if (contention !== undefined) this.#endTurn ??= await contention.takeTurn(kindOf);
-    await connection.begin({ ...settings, isRetried: true });
+    const begin = (): Promise<void> => connection.begin({ ...settings, isRetried: true });
+    if (contention === undefined || this.#endTurn !== undefined) return begin();
+
+    const wasThrottled = contention.isThrottled(kindOf);
+    this.#endTurn = await contention.takeTurn(kindOf);
+    await begin();
+    if (wasThrottled || !contention.isThrottled(kindOf)) return;
+
+    // The first conflict has come while this transaction was waiting for its connection, as many others are.
+    await connection.rollback();
+    this.#endTurn('other');
+    this.#endTurn = await contention.takeTurn(kindOf);
+    await begin();
   }
 
   #transactionOn(provider: ConnectionProvider): KyselyTransaction<Tables> {

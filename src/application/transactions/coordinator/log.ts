@@ -95,14 +95,28 @@ export class TransactionLog {
     let record: TransactionRecord | undefined = known;
 
     while (record !== undefined) {
-      const draft = draftOf(record, Math.floor(this.#host.clock.wallMs()));
-      change(draft, draft.updatedMs);
-
+      const draft = this.#changed(record, change);
       const isStored = await (tx ? table.updateWithin(bookkeeping(tx), draft) : table.updates.add(draft));
       if (isStored) return draft;
       [record] = await table.select(bookkeeping(tx ?? this.#database, 'lease'), 'id = ?', [known.id]);
     }
     throw notFound(known.id);
+  }
+
+  /**
+   * Like `change`, but on PostgreSQL the write travels with the commit, which saves a round trip. If `known`
+   * is not the newest version, the commit fails with a version conflict.
+   */
+  async changeAtCommit(
+    known: TransactionRecord,
+    change: Change,
+    tx: Queryable,
+  ): Promise<TransactionRecord> {
+    if (this.isSqlite) return this.change(known, change, tx);
+
+    const draft = this.#changed(known, change);
+    await this.tableOf(known).updateOrFail(bookkeeping(tx, 'deferred'), draft);
+    return draft;
   }
 
   /** Rejects with `not_found`. */
@@ -185,6 +199,12 @@ export class TransactionLog {
     const text = `DELETE FROM ${this.roots.name} AS root WHERE id IN (${oldest})`;
     await this.#query(this.hasChildren ? `${text} ${isChildless}` : text, [cutoff, count]);
     return true;
+  }
+
+  #changed(record: TransactionRecord, change: Change): TransactionRecord {
+    const draft = draftOf(record, Math.floor(this.#host.clock.wallMs()));
+    change(draft, draft.updatedMs);
+    return draft;
   }
 
   async #select(

@@ -12,13 +12,16 @@ export interface WaitOptions<Results> {
   readonly timeoutMs?: number | undefined;
 }
 
+/** Resolves with undefined if this instance executes the transaction, and so reports every new version. */
+type ReadRecord = (id: string) => Promise<TransactionRecord | undefined>;
+
 /** Lets callers wait for transactions, whichever coordinator executes them. */
 export class Outcomes {
   readonly #clock: Clock;
-  readonly #read: (id: string) => Promise<TransactionRecord>;
+  readonly #read: ReadRecord;
   readonly #listeners = new Map<string, Set<(record: TransactionRecord) => void>>();
 
-  constructor(clock: Clock, read: (id: string) => Promise<TransactionRecord>) {
+  constructor(clock: Clock, read: ReadRecord) {
     this.#clock = clock;
     this.#read = read;
   }
@@ -92,8 +95,9 @@ export class Outcomes {
         if (isReading) return;
         isReading = true;
         // While the log cannot be read the outcome is unknown, which is reported at the deadline.
-        await this.#read(id).then(listener, () => {});
+        const record = await this.#read(id).catch(() => undefined);
         isReading = false;
+        if (record !== undefined) listener(record);
       };
 
       const later = () => clock.setTimer(Math.min(limits.outcomePollMs, endMs - clock.nowMs()), poll);

@@ -47,6 +47,9 @@ export class FencedError extends Error {}
 /** Rolls back a local step whose saga was cancelled while it ran. */
 class Cancelled extends Error {}
 
+const isCancellationPending = ({ isCancelled, decision }: TransactionRecord): boolean =>
+  isCancelled === true && decision === undefined;
+
 const timeoutError = (timeoutMs: number): HoldfastError =>
   new HoldfastError('deadline_exceeded', `The step did not finish within ${timeoutMs} ms.`);
 
@@ -160,26 +163,31 @@ export class TransactionRun {
       ? {}
       : { kind, whileWaiting: (connected: Promise<void>) => this.#renewing(connected) };
 
-    let isConnected = false;
+    let runCount = 0;
     let record: TransactionRecord;
     try {
       record = await context.database.transaction().executeWith(hooks, async (tx) => {
-        isConnected = true;
+        runCount += 1;
         await log.holdDuring(tx, this.#record.id);
         const outcome = await invoke(tx);
-        return log.change(
-          this.#record,
-          this.#owned((draft, nowMs) => {
-            if (draft.isCancelled === true && draft.decision === undefined) throw new Cancelled();
-            this.#settle(draft, outcome, nowMs);
-          }),
-          tx,
-        );
+
+        const change = this.#owned((draft, nowMs) => {
+          if (isCancellationPending(draft)) throw new Cancelled();
+          this.#settle(draft, outcome, nowMs);
+        });
+        // The conflict that repeats a step is often with a signal, which has changed the record.
+        if (runCount > 1) return log.change(this.#record, change, tx);
+        return log.changeAtCommit(this.#record, change, tx);
       });
     } catch (error) {
       if (error instanceof FencedError || isOutcomeUnknown(error)) throw error;
 
-      const isBusy = !isConnected && error instanceof HoldfastError && error.code === 'unavailable';
+      if (log.tableOf(this.#record).isVersionConflict(error)) {
+        await this.#store((draft, nowMs) => (isCancellationPending(draft) ? proceed : lease)(draft, nowMs));
+        return undefined;
+      }
+
+      const isBusy = runCount === 0 && error instanceof HoldfastError && error.code === 'unavailable';
       if (isBusy) {
         await this.#store((draft, nowMs) => postponeAttempt(draft, errorText(error), nowMs));
         return undefined;

@@ -15,6 +15,8 @@ export interface NewRow {
 }
 
 const insertedColumns = 'key, created, id, version, state, due, finished, data';
+const isNextVersion = 'stored.version = excluded.version - 1';
+const notNullViolation = '23502';
 
 /** A table of transaction records, which are written by compare-and-set on their version. */
 export class RecordTable {
@@ -67,10 +69,7 @@ export class RecordTable {
    * conflict with unrelated sagas. An upsert takes no such lock.
    */
   async updateWithin(tx: Executor, record: TransactionRecord): Promise<boolean> {
-    const text = `INSERT INTO ${this.name} AS stored (${insertedColumns}) VALUES (NULL, -1, ?,?,?,?,?,?)
-      ON CONFLICT (id) DO UPDATE SET version = excluded.version, state = excluded.state, due = excluded.due,
-        finished = excluded.finished, data = excluded.data
-      WHERE stored.version = excluded.version - 1 RETURNING created`;
+    const text = `${this.#upsertSql('excluded.version')} WHERE ${isNextVersion} RETURNING created`;
     const [row] = await this.query<{ created: number }>(tx, text, columnsOf(record));
 
     const wasInserted = row?.created === -1;
@@ -79,12 +78,33 @@ export class RecordTable {
     return row !== undefined;
   }
 
+  /**
+   * Like `updateWithin`, but it needs no result, because the statement fails if it cannot store the record.
+   * Another version makes it write NULL, which `isVersionConflict` recognizes. A lost row divides by zero.
+   */
+  async updateOrFail(tx: Executor, record: TransactionRecord): Promise<void> {
+    const version = `CASE WHEN ${isNextVersion} THEN excluded.version END`;
+    await this.query(tx, `${this.#upsertSql(version)} RETURNING 1 / (created + 1)`, columnsOf(record));
+  }
+
+  isVersionConflict(error: unknown): boolean {
+    const { code, table } = Object(error);
+    return code === notNullViolation && table === this.name.toLowerCase();
+  }
+
   /** Plain SQL, because building a statement of hundreds of values costs more than running it. */
   async query<Row>(executor: Executor, text: string, values: readonly unknown[]): Promise<Row[]> {
     let count = 0;
     const numbered = this.#isSqlite ? text : text.replaceAll('?', () => `$${++count}`);
     const { rows } = await executor.executeQuery<Row>(CompiledQuery.raw(numbered, values as unknown[]));
     return rows;
+  }
+
+  /** A row that it inserts has -1 in `created`. */
+  #upsertSql(version: string): string {
+    return `INSERT INTO ${this.name} AS stored (${insertedColumns}) VALUES (NULL, -1, ?,?,?,?,?,?)
+      ON CONFLICT (id) DO UPDATE SET version = ${version}, state = excluded.state, due = excluded.due,
+        finished = excluded.finished, data = excluded.data`;
   }
 
   async #writtenIds(executor: Executor, text: string, values: readonly unknown[]): Promise<Set<string>> {

@@ -62,14 +62,18 @@ export class PostgresSignals implements Signals {
 
   async #sendAll(): Promise<void> {
     this.#isSending = true;
+    let pauseMs: number = limits.signalMs;
+
     // A topic that is added meanwhile is visited too.
     for (const topic of this.#unsent) {
       this.#unsent.delete(topic);
       const statement = { sql: 'SELECT pg_notify($1, $2)', parameters: [channel, topic] };
       const options = { timeoutMs: limits.connectTimeoutMs, isRetried: true };
       await this.#onPrimary((connection) => connection.query(statement, options)).catch(ignore);
-      await after(this.#clock, limits.signalMs);
+      await after(this.#clock, pauseMs);
+      pauseMs = Math.min(2 * pauseMs, limits.signalMsMax);
     }
+
     this.#isSending = false;
   }
 

@@ -1,0 +1,58 @@
+// On PostgreSQL a local step stores its saga's record with the commit, without seeing whether that worked.
+import { expect, it } from 'vitest';
+import { sql } from '../../storage/database/index.ts';
+import { limits as databaseLimits } from '../../storage/database/limits.ts';
+import { newPostgres } from '../../storage/database/testing/postgres/index.ts';
+import { defineSaga } from './index.ts';
+import { note, notes, poll, table } from './testing/acceptance.ts';
+import { openStage } from './testing/stage.ts';
+
+/** Runs `meanwhile` while the step `finish` has read its record, and waits for a connection. */
+async function whileWaitingForConnection(meanwhile) {
+  const start = await openStage(newPostgres, ['shop']);
+  const paid = Promise.withResolvers();
+  const saga = defineSaga('order')
+    .step('pay', { run: () => paid.promise, compensate: () => {} })
+    .local('finish', { run: note('t', 'finish'), compensate: note('t', 'undo') })
+    .waitFor('reply', { timeoutMs: 60_000 });
+  const parts = { migrations: table('t'), transactions: { saga } };
+  const shop = await start('shop', parts);
+  const further = await start('shop', { ...parts, isFurther: true });
+  const id = await shop.saga.start();
+
+  const begin = () => shop.database.startTransaction().execute();
+  const holders = await Promise.all(Array.from({ length: databaseLimits.connectionsMax }, begin));
+  paid.resolve();
+  await further.saga.wait(id, { until: 'pay' });
+  await meanwhile(further, id);
+  for (const holder of holders) await holder.rollback().execute();
+  return { shop, id };
+}
+
+it('keeps a signal that has arrived before the transaction of a local step began', async () => {
+  const { shop, id } = await whileWaitingForConnection(({ saga }, id) => saga.signal(id, 'reply', 'yes'));
+
+  expect(await shop.saga.wait(id)).toMatchObject({ reply: 'yes' });
+  expect(await notes(shop, 't')).toEqual(['finish']);
+  expect((await shop.saga.status(id)).steps[1].attempts).toBe(1);
+  expect(shop.warnings).toEqual([]);
+});
+
+it('does not commit a local step whose saga was cancelled before its transaction began', async () => {
+  const { shop, id } = await whileWaitingForConnection(({ saga }, id) => saga.cancel(id));
+
+  await expect(shop.saga.wait(id)).rejects.toThrow('cancelled');
+  expect(await notes(shop, 't')).toEqual([]);
+});
+
+it('does not commit a local step whose saga the database has lost', async () => {
+  const { shop } = await whileWaitingForConnection(({ database }) =>
+    sql`DELETE FROM holdfast_shop_log`.execute(database),
+  );
+
+  await poll(() => shop.warnings).toContainEqual(
+    expect.objectContaining({ status: 'transaction interrupted' }),
+  );
+  expect(await notes(shop, 't')).toEqual([]);
+  expect((await sql`SELECT id FROM holdfast_shop_log`.execute(shop.database)).rows).toEqual([]);
+});
