@@ -17,12 +17,18 @@ export const limits = {
   /** How long a consumer's request waits for events, and how much longer for the response. */
   waitMs: 1_000,
   responseGraceMs: 2_000,
-  /** A consumer that has caught up rests for as long as a page took beyond the first, up to the second. */
+  /**
+   * A consumer that has caught up pauses for the time that its last page took beyond `quickPageMs`, and at
+   * most `restMsMax`.
+   */
   quickPageMs: 4,
   restMsMax: 10,
   /** While consumers wait, an instance looks this often for events that other instances have committed. */
   pollMs: 10,
-  /** The polling interval after `idleAfterMs` without an event, or without one that had no signal. */
+  /**
+   * The polling intervals, without and with LISTEN, once polling has found no unannounced event for
+   * `idleAfterMs`.
+   */
   idlePollMs: 100,
   listeningPollMs: 500,
   idleAfterMs: 2_000,

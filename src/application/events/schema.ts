@@ -72,7 +72,9 @@ export interface Partition {
 
 export const ownTables = (from: Queryable): Kysely<Tables> => bookkeeping(from);
 
-/** Runs a transaction that orders itself by row locks, so it needs no serializable isolation. */
+/**
+ * Runs a READ COMMITTED transaction. Its statements take row locks, so it needs no serializable isolation.
+ */
 export function inTransaction<T>(
   database: Database<unknown>,
   work: (tx: Kysely<Tables>) => Promise<T>,

@@ -73,8 +73,9 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
    */
   readonly handleMessage: HandleMessage;
   /**
-   * @internal Also serves these endpoints to typed clients over links. It uses `acceptConnections`. Gateways
-   * use the links too if the definition's `http` is still `unwrappedHttp`, which adds only these endpoints.
+   * @internal Also serves these endpoints to typed clients over links, by way of `acceptConnections`.
+   * Gateways may use the links too if the definition's `http` is `unwrappedHttp` itself, because no hook is
+   * bypassed then.
    */
   serveOverLink?(endpoints: readonly Endpoint[], unwrappedHttp?: ServiceDefinition['http']): Promise<void>;
   /** @internal Serves ordinary requests for these routes without Fastify, and so without its hooks. */

@@ -34,7 +34,10 @@ export const StepRequest = z.object({
   input: z.unknown().optional(),
   /** False after the pivot, where a refusal is not recorded because the step will be retried. */
   mayRefuse: z.boolean(),
-  /** With `compensate`: the step is the last one, so an effect that cannot be undone completes the saga. */
+  /**
+   * With `compensate`: this is the saga's last step, so if its effect cannot be undone, the saga completes
+   * instead.
+   */
   mayKeep: z.boolean().optional(),
 });
 export type StepRequest = z.infer<typeof StepRequest>;

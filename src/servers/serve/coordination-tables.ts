@@ -24,7 +24,7 @@ const migrations: Migrations<Tables> = [
   ],
 ];
 
-/** No service can have this name. */
+/** The name under which the migrations of these tables are recorded. No service can have it. */
 export const coordinationOwner = 'holdfast';
 
 interface CoordinationTablesOptions {

@@ -24,7 +24,10 @@ export interface FrontOptions {
   onDrain(): Promise<unknown>;
 }
 
-/** Defines the service behind the process's one port: the gateway, with a way in for holders of the key. */
+/**
+ * Defines the service behind the process's one port: the gateway, plus a tunnel to the services for callers
+ * with the cluster key.
+ */
 export async function defineFront(options: FrontOptions): Promise<ServiceDefinition> {
   const { topology, folder, hasRoutes, variables, clusterKey } = options;
   const config = hasRoutes ? withTrustedPeers(topology.gateway, variables) : { routes: [] };

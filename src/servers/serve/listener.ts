@@ -11,7 +11,7 @@ import { acceptOutsideRequest } from './directory.ts';
 
 const { request: sendRequest } = process.getBuiltinModule('node:http');
 
-/** The other server has dealt with these. */
+/** The headers that the host server has already acted on, which are not passed to the gateway. */
 const hopByHop: ReadonlySet<string> = new Set(['connection', 'keep-alive', 'expect', 'upgrade']);
 const framing: ReadonlySet<string> = new Set(['content-length', 'content-encoding', 'transfer-encoding']);
 

@@ -103,7 +103,9 @@ class Throttle {
     };
   }
 
-  /** At a limit of one, a transaction of this instance overlaps with another only if its turn ran out. */
+  /**
+   * At a limit of one, a conflict suggests that a slow transaction outlasted its turn, so turns get longer.
+   */
   #conflictedInTurn(): void {
     if (this.#limit === 1) this.#turnMs = Math.min(2 * this.#turnMs, limits.throttledTurnMsMax);
     this.conflicted();

@@ -8,16 +8,28 @@ export const limits = {
   deadlineMarginMs: 50,
   /** The pause between attempts starts at 1 ms and doubles up to this. */
   backoffMsMax: 64,
-  /** After a conflict, half this many transactions of its kind may run at once. A higher limit is lifted. */
+  /**
+   * The highest concurrency limit of a throttled kind of transaction. The first conflict sets half of it, and
+   * beyond it the throttle is removed.
+   */
   throttledConcurrencyMax: 8,
-  /** A conflict cancels out this many successes, so about 6 % of conflicts are tolerated. */
+  /**
+   * One conflict cancels out this many successes, so the throttle tolerates conflicts in about 6 % of
+   * transactions.
+   */
   throttleConflictCost: 15,
-  /** The limit grows by one after this many successes. They double while a higher limit keeps failing. */
+  /**
+   * The throttle's limit grows by one after this many successes. The number doubles each time that a raised
+   * limit fails.
+   */
   throttleSuccessesPerStep: 100,
   throttleSuccessesPerStepMax: 400,
-  /** It also grows after this many slow transactions. */
+  /** The throttle's limit also grows after this many slow transactions. */
   throttleSlowTurnsPerStep: 4,
-  /** A transaction that takes longer no longer counts towards the limit. Conflicts lengthen this time. */
+  /**
+   * A transaction that takes longer no longer counts towards the throttle's limit. Repeated conflicts
+   * lengthen this time.
+   */
   throttledTurnMs: 50,
   throttledTurnMsMax: 200,
   throttledKindsMax: 1_000,
@@ -37,10 +49,16 @@ export const limits = {
   /** A statement that takes this long is logged by default, and then not again for `slowQueryQuietMs`. */
   slowQueryMs: 1_000,
   slowQueryQuietMs: 60_000,
-  /** Statements whose durations are kept, and listed. Beyond the first, the faster half is forgotten. */
+  /**
+   * How many statements have their durations kept, and how many are listed. When the table is full, the
+   * faster half is dropped.
+   */
   timedStatementsMax: 500,
   slowestStatementsMax: 10,
-  /** Characters of a statement that determine its entry. Matching far more overflows the stack. */
+  /**
+   * How many characters of a statement identify it in the table of durations. Matching far more overflows the
+   * stack.
+   */
   timedStatementLengthMax: 1_000_000,
   /** The total text length of the prepared statements that a connection keeps. */
   preparedLengthMax: 250_000,

@@ -3,7 +3,7 @@ interface Shared {
   userCount: number;
 }
 
-/** A use of what several services share. The last release closes it. */
+/** One service's use of a shared resource. The resource is closed when the last use is released. */
 export interface Lease<Value> {
   readonly value: Value;
   release(): Promise<void>;

@@ -13,7 +13,10 @@ export function replacedAttemptError(): HoldfastError | undefined {
   );
 }
 
-/** Guards a handler's write that commits by itself, or that the platform's statements carry out. */
+/**
+ * Throws if another attempt has replaced this request. It is called before a write that commits by itself,
+ * publishes or enqueues.
+ */
 export function refuseReplacedAttempt(): void {
   const error = replacedAttemptError();
   if (error !== undefined) throw error;

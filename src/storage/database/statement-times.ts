@@ -36,7 +36,7 @@ export class StatementTimer {
   readonly #log: Logger | undefined;
   readonly #slowMs: number;
   #byShape = new Map<string, Entry>();
-  /** Spares deriving the shape each time. */
+  /** Caches each statement's entry by its full text, so that it is normalized only once. */
   readonly #byText = new Map<string, Entry>();
   #textLength = 0;
 

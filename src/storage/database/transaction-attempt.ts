@@ -104,7 +104,8 @@ export class TransactionAttempt<Tables> {
     await begin();
     if (wasThrottled || !contention.isThrottled(kindOf)) return;
 
-    // The first conflict has come while this transaction was waiting for its connection, as many others are.
+    // The throttle began while this transaction was waiting for its connection, so it queues for a turn like
+    // later ones.
     await connection.rollback();
     this.#endTurn('other');
     this.#endTurn = await contention.takeTurn(kindOf);

@@ -48,7 +48,7 @@ export class ChangedUsers {
           .onConflict((conflict) =>
             conflict
               .column('user_id')
-              // A deletion may have left its tombstone before an earlier change is heard of.
+              // The user may already be recorded as deleted when an older change arrives.
               .doUpdateSet({
                 session: sql`CASE WHEN changed_users.session IS NOT NULL THEN excluded.session END`,
                 at_ms: at,

@@ -40,7 +40,7 @@ export function deletionActions(
 
 /** Removes the user's chats, returns their ids, and leaves a tombstone for new chats and the cache. */
 export async function eraseUser(tx: Transaction<Tables>, userId: number): Promise<number[]> {
-  // `at_ms` is a position among authen's changes, which this must not advance.
+  // `at_ms` is the cursor into authen's user changes, so this write must not advance it.
   await sql`INSERT INTO changed_users (user_id, session, at_ms) VALUES (${userId}, NULL, 0)
     ON CONFLICT (user_id) DO UPDATE SET session = NULL`.execute(tx);
   await tx.deleteFrom('hidden_users').where('user_id', '=', userId).execute();

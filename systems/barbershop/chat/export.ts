@@ -13,7 +13,7 @@ export function exportRoutes(app: FastifyInstance, context: ServiceContext<Table
       SELECT id, customer_id, employee_id,
         (SELECT at_ms FROM messages WHERE chat_id = chats.id AND seq = 1) AS at_ms
       FROM chats WHERE id > ${id} ORDER BY id`,
-    // Only its event says when a chat was started, so the first message stands in for that.
+    // The table has no creation time of a chat, so the time of its first message is used instead.
     toRow: (row) => [
       row.id,
       row.customer_id,

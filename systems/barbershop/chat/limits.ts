@@ -45,7 +45,10 @@ export const limits = {
   /** Maximum messages waiting for the database, and maximum messages in one transaction. */
   messagesWaitingMax: 10_000,
   messagesStoredMax: 500,
-  /** From this many messages in a window on, writes are `gatherMs` apart, unless so many messages wait. */
+  /**
+   * Once `busyMessagesMin` messages arrive within `busyWindowMs`, writes are `gatherMs` apart, unless
+   * `gatheredMessagesMax` are waiting.
+   */
   busyMessagesMin: 50,
   busyWindowMs: 50,
   gatherMs: 5,

@@ -55,7 +55,7 @@ export async function listOverviews(
         chat,
         other: await people.find(otherId).catch(() => undefined),
         last: isEmpty ? undefined : { userId: senderId, text, atMs },
-        // No message after a user's read mark is their own.
+        // Every message after a user's read mark is from the other member.
         unread: chat.lastSeq - (isCustomer ? chat.customerRead : chat.employeeRead),
       };
     }),

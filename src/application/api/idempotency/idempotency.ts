@@ -168,7 +168,10 @@ export class IdempotencyStore {
     throw new HoldfastError('already_exists', text);
   }
 
-  /** A key from before there were scopes still replays. With another input it may be another tenant's. */
+  /**
+   * Keys stored before `idempotencyScope` was set still replay. One with another input is ignored, because it
+   * may be another tenant's.
+   */
   async #storedWithoutScope(entry: KeyEntry): Promise<EndpointResponse | undefined> {
     if (entry.scope === undefined) return undefined;
 

@@ -24,7 +24,8 @@ export function inLazyTransaction<T>(
   };
 
   return database.transaction().executeWith({ kind, isLazy: true, first: begun }, async (tx) => {
-    // Handlers that conflicted would otherwise repeat their calls in step, and conflict again.
+    // A random pause keeps handlers that conflicted from running again at the same moment, and conflicting
+    // again.
     const spreadMs = Math.min(beforeTransactionMs, limits.rerunSpreadMsMax);
     if (spreadMs > 0) await after(clock, spreadMs * random.fraction());
 

@@ -12,7 +12,7 @@ export async function consumerStatus(
   { database }: ServiceContext,
 ): Promise<ConsumerStatus> {
   const tables = ownTables(database);
-  // The cursor is read first, so an event before the cursor is either handled or counted below.
+  // The cursor is read before the parked events are counted, so no event is missed between the two reads.
   const { position, lost } = await tables
     .selectFrom('holdfast_event_cursors')
     .select(({ fn }) => [fn.min('position').as('position'), fn.max('lost').as('lost')])

@@ -33,7 +33,9 @@ export class Delivery {
     this.batchLengthMax = needsOwnTransaction ? 1 : limits.batchMax;
   }
 
-  /** Handles and commits as many events as fit into one batch. Rejects if no event is to blame. */
+  /**
+   * Handles and commits as many events as fit into one batch. Rejects for a failure that no event has caused.
+   */
   async deliver(events: readonly StoredEvent[], commit: Commit): Promise<DeliveryResult> {
     if (this.#plan.isTransactional && events.length > 0) {
       return this.#inTransaction(events.slice(0, this.batchLengthMax), commit);

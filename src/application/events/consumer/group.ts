@@ -82,7 +82,7 @@ export class ConsumerGroup implements Drainable {
     if (owner !== this.#member) {
       this.#stop(id);
     } else if (worker === undefined && members.length > 1) {
-      // The previous owner gets one round to notice, so that effects are not run twice.
+      // The previous owner gets one heartbeat interval to stop, so that effects are not run twice.
       this.#workers.set(id, 'next round');
     } else if (!(worker instanceof PartitionWorker)) {
       this.#workers.set(id, new PartitionWorker(plan, part, this.#parts));

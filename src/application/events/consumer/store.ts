@@ -147,8 +147,9 @@ export class PartitionStore {
   }
 
   /**
-   * Throws `StaleCursor` unless `read` saw the partition as it is at `at`. A failover could lose a later
-   * state, and `save` would then accept what was decided from it. The transaction keeps both on one server.
+   * Throws `StaleCursor` unless the stored cursor still has the version of `at`. Otherwise `read` could see a
+   * newer state that a failover then loses, and `save` would accept a decision based on it. One transaction
+   * keeps the check and the read on the same server.
    */
   #readAt<T>(at: CursorRow, read: (tx: Kysely<Tables>) => Promise<T>): Promise<T> {
     const readAndCheck = async (tx: Kysely<Tables>): Promise<T> => {

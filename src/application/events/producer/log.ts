@@ -70,7 +70,7 @@ export class EventLog {
         WHERE service = ${service} RETURNING head, stamped, stamp`;
       const locked = (await lock.execute(tx)).rows[0] ?? noLog(service);
 
-      // The random part tells two histories apart even while the stamps are ahead of the clock.
+      // The random part makes stamps unique after a restore, even when they are ahead of the clock.
       const least = Math.max(Math.floor(clock.wallMs()) * 1_000, locked.stamp + 1, this.#stampMax + 1);
       const stamp = least + (random.u32() % 1_000);
 

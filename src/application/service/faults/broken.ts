@@ -2,7 +2,10 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { type Breakage, type builtInBugs, canonicalBreakage } from '../../../foundation/host/index.ts';
 import { keyHeader } from '../../../foundation/std/index.ts';
 
-/** Each bug hits one in `every` requests, so the service seems to work. Stale reads are harder to prove. */
+/**
+ * Each deliberate bug affects one in `every` requests, so that the service seems to work. Stale reads are
+ * harder to detect.
+ */
 const bugs: Readonly<Record<string, { methods: readonly string[]; every: number } | undefined>> = {
   'lost-write': { methods: ['POST', 'PUT'], every: 20 },
   'stale-read': { methods: ['GET'], every: 3 },
@@ -25,7 +28,10 @@ export function breakService(app: FastifyInstance, name: Breakage, ownAddress: (
   const bug = bugs[how];
   if (bug === undefined) return;
   const isWrite = how !== 'stale-read';
-  /** The first response to each read, or the last one to each kind of write. */
+  /**
+   * The recorded responses that the bugs replay: the first one to each read, or the last one to each kind of
+   * write.
+   */
   const kept = new Map<string, KeptResponse>();
   let count = 0;
   const isAffected = ({ method, headers }: FastifyRequest): boolean =>

@@ -29,7 +29,9 @@ export interface GrpcOptions extends PortContext {
   readonly forward?: ForwardGrpc | undefined;
 }
 
-/** The context of a call is kept on it: a WeakMap would burden every garbage collection. */
+/**
+ * The context of a call is stored on its stream, because a WeakMap would slow down every garbage collection.
+ */
 const traced = Symbol('context');
 type TracedCall = GrpcCall & { [traced]?: CallContext };
 

@@ -43,7 +43,7 @@ export class ClientErrors {
     socket[lineSeen] = bytes.includes(lineFeed);
   }
 
-  /** Clears the note about the request line, because that request is now complete. */
+  /** Resets the record of whether a whole request line has arrived, once that request is complete. */
   noteRequest(socket: NotedSocket): void {
     if (socket[lineSeen] === true) socket[lineSeen] = false;
   }

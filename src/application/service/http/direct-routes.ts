@@ -11,9 +11,9 @@ import { dateLine, rawRequestParser, responseStart } from './raw-http.ts';
 const plainSegment = /^[\w~:@-][\w~:@.-]{0,199}$/;
 
 /**
- * Carries the requests for a few hot routes straight from the socket. It takes only a request that is
- * ordinary and has arrived whole. At the first other one, node:http gets that request and the rest of the
- * connection, so that timeouts and protocol errors have one source.
+ * A fast path that serves a few busy routes straight from the socket, for ordinary requests that have arrived
+ * whole. At the first request of another kind, the connection is handed to node:http, which handles all
+ * timeouts and protocol errors.
  */
 export class DirectRoutes {
   readonly #options: PortContext;

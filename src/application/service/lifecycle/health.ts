@@ -15,7 +15,7 @@ export function addHealthRoutes(
   });
 }
 
-/** Paths below it are the platform's own. */
+/** The path prefix of the platform's own endpoints. */
 export const internalPrefix = '/_holdfast/';
 
 /** The path that Prometheus scrapes. */

@@ -340,7 +340,7 @@ export class Service implements ColocatedService {
     listener.server.on('error', (error) => this.log.error({ status: 'error', error }));
   }
 
-  /** Starting failed: nothing may stay open. */
+  /** The start has failed, so everything that was opened is closed again. */
   async #abandon(): Promise<void> {
     await Promise.allSettled([this.#app?.close(), this.#outbound.calls.close(), this.#registry.close()]);
     await this.#database.close();

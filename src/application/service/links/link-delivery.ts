@@ -18,7 +18,10 @@ export class LinkDelivery {
     this.#respondedAtMs.set(link, this.#serving.host.clock.nowMs());
   }
 
-  /** The first barrier follows `goAway`, and the second the refusals of requests that were in transit. */
+  /**
+   * Two barrier frames are sent: one after `goAway`, and one after the refusals of the requests that were in
+   * transit.
+   */
   async confirm(link: Link): Promise<void> {
     if ((await this.#barrier(link)) && (await this.#barrier(link))) return;
     this.#serving.log.warn({ error: 'A caller is not responding, and may not have read its responses.' });

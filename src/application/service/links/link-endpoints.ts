@@ -55,7 +55,9 @@ export class LinkEndpoints {
   metadata: typeof linkMetadata | undefined;
   readonly #options: LinkEndpointsOptions;
   readonly #routes: ReadonlyMap<string, Endpoint>;
-  /** Each calling service has links of its own, so that none can take the place of another's. */
+  /**
+   * Links are kept separately for each calling service, so that one caller cannot displace another's link.
+   */
   readonly #links = new Map<string | undefined, Links>();
   readonly #delivery: LinkDelivery;
   readonly #forwarded: ForwardedRequests | undefined;
@@ -180,7 +182,7 @@ export class LinkEndpoints {
       this.#delivery.responded(link);
       served.end(response.status);
     };
-    // A handler that never ends must not hold its place for ever.
+    // A handler that never ends must not count as in flight forever.
     const keptMs = (Number(timeoutMs) || 0) + limits.abandonedKeptMs;
     const abandon = host.clock.setTimer(keptMs, () => respond({ status: 504 }));
     void served.serve(endpoint, request, respond);
@@ -213,7 +215,8 @@ export class LinkEndpoints {
 }
 
 function encoded({ status, headers = {}, body }: EndpointResponse): Buffer {
-  // The wire has short forms for no header, and for Retry-After alone.
+  // The link protocol has compact encodings for a response without headers, and for one with only
+  // Retry-After.
   const { 'retry-after': retryAfter, ...others } = headers;
   const isShort = Object.keys(others).length === 0 && /^\d*$/.test(String(retryAfter ?? ''));
   const head = isShort ? (retryAfter === undefined ? undefined : Number(retryAfter)) : headers;

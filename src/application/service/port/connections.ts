@@ -9,8 +9,8 @@ const use = Symbol('use');
 type UsedSocket = Socket & { [use]?: ConnectionUse };
 
 /**
- * The usage of one connection. Invariant: `responses` <= `last` <= `read` once `last` is set. Later requests
- * are not handled, because the client has been told that no response follows.
+ * The request counters of one connection. Invariant: `responses` <= `last` <= `read` once `last` is set.
+ * Later requests are not handled, because the client has been told that no response follows.
  */
 export class ConnectionUse {
   /** Requests read, each with its number: 1 for the first. */

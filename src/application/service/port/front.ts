@@ -23,7 +23,7 @@ export interface HttpFront {
   destroy(): void;
 }
 
-/** @internal What a front may leave to the port it serves. */
+/** @internal The functions of a service's port that an `HttpFront` can use. */
 export interface FrontPort {
   /** Hands a connection and the bytes of one request to the app, which responds and then closes it. */
   toApp(socket: Socket, bytes: Buffer): void;

@@ -64,7 +64,7 @@ export class PortListener {
         keepAliveTimeout: limits.keepAliveTimeoutMs,
         keepAlive: true,
         keepAliveInitialDelay: limits.tcpKeepAliveMs,
-        // The intake checks this, and responds in the service's own error format.
+        // The Host header is checked by the service itself, which responds in its own error format.
         requireHostHeader: false,
         // An Upgrade to another protocol is ignored, not refused (RFC 9110, 7.8). A request without a valid
         // Host, or for another service, is not upgraded, so that the intake rejects it.
@@ -129,7 +129,10 @@ export class PortListener {
     });
   }
 
-  /** Offers a member's HTTP/1.1 connections to `accept` before the app. Call it before the port opens. */
+  /**
+   * Offers the HTTP/1.1 connections of cluster members to `accept` before the app. Call it before the port
+   * opens.
+   */
   serveDirectly(accept: (socket: Socket, bytes: Buffer, port: DirectPort) => void): void {
     const { clientErrors } = this.#options;
     const port: DirectPort = {

@@ -47,7 +47,10 @@ export function ownProtocol(options: {
   return { magic, take };
 }
 
-/** The instances that such a protocol connects find each other through a registry. */
+/**
+ * A custom protocol connects instances that find each other through a registry, so it cannot work without
+ * one.
+ */
 export function ownProtocolRefusal(service: string): HoldfastError {
   const text =
     `${service} uses acceptConnections, as replicas and an InvalidationSource do, and its instances cannot ` +

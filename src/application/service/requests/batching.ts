@@ -1,5 +1,6 @@
-// A busy process takes a fifth to a third less CPU for each request if it works in phases: it reads all that
-// has arrived, and only then handles it or writes. Its code stays in the cache, and it wakes peers less.
+// Defers work to the end of an event-loop turn, so that all input is read before any is handled or written.
+// That saves a busy process a fifth to a third of the CPU for each request, through better cache use and
+// fewer wake-ups of its peers.
 
 import type { Socket } from 'node:net';
 // The global would be replaced by the fake timers of a user's test.

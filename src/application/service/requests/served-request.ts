@@ -28,7 +28,7 @@ export interface FailureDetails {
   readonly isDueToDisconnect?: boolean | undefined;
 }
 
-/** How a request gives its place back. */
+/** Releases a request's share of the limit on requests in flight. */
 export interface RequestSlot {
   /** False for the platform's own endpoints, which have no metrics and no span. */
   readonly isRecorded: boolean;
@@ -103,8 +103,8 @@ export class ServedRequest {
   }
 
   /**
-   * Ends a request whose caller has left. Its handler keeps running, so it keeps its place until `handled`
-   * settles or the returned function is called.
+   * Ends a request whose caller has disconnected. Its handler keeps running, so it counts as in flight until
+   * `handled` settles or the returned function is called.
    */
   abandon(handled: Promise<unknown> | undefined): () => void {
     this.#record(0);
@@ -115,7 +115,7 @@ export class ServedRequest {
     const { host, requests } = this.#serving;
     this.#hasEnded = true;
 
-    // The timer lets the response leave first.
+    // The timer lets the response be sent before the error ends the process.
     if (this.#bug !== undefined) host.clock.setTimer(0, () => this.#reportBug());
     if (!this.#slot.isRecorded) return;
 

@@ -1,7 +1,8 @@
 /**
- * How a parent and its children agree. A child asks its family before it takes a step that cannot be undone,
- * before it aborts, and when it has ended. The answers are given under the lock of the whole tree, so a pivot
- * in one child and an abort in another are always ordered: whichever asks first wins.
+ * The protocol between a parent saga and its children. A child needs permission from its family (the shared
+ * record of one step's children) to take an irreversible step or to abort, and reports when it has ended.
+ * Permission is given under the lock of the whole tree, so of a pivot in one child and an abort in another,
+ * the first request wins.
  */
 import { must } from '../../../foundation/std/index.ts';
 import {
@@ -59,11 +60,13 @@ export async function awaitFamily(
   }
 }
 
-/** Fills a family's free places, and wakes its parent when nothing is left to do. */
+/**
+ * Starts or compensates further children up to the concurrency limit, and wakes the parent when none is left.
+ */
 export async function advanceFamily(tree: SagaTree, family: Family): Promise<void> {
   const starting = tree.isCompensating ? [] : takeChildrenToStart(family);
   for (const child of await tree.childrenAt(family, starting)) {
-    // The answers are known already, so the child need not ask.
+    // The permissions that are already certain are stored with the child, which then need not request them.
     linkOf(child).isPivotGranted = family.isIrreversible;
     linkOf(child).mustSucceed = family.isIrreversible && !family.collectsFailures;
     wake(child, tree.nowMs);
@@ -144,7 +147,8 @@ async function takeReport(tree: SagaTree, child: TransactionRecord, family: Fami
   child.decision ??= 'commit';
   finish(child, tree.nowMs);
 
-  // A release may make a step final after it has run. Without a grant it still counts as compensable.
+  // A new release may make a step final after it has run. Unless the family permitted it as irreversible, it
+  // still counts as compensable.
   const wasGranted = family.pivotHolders.includes(link.position);
   await setPin(tree, child, wasGranted && hasIrreversibleEffect(child) ? 'permanent' : 'released');
 
@@ -152,7 +156,10 @@ async function takeReport(tree: SagaTree, child: TransactionRecord, family: Fami
   recordEnd(family, link.position, child.decision === 'commit');
 }
 
-/** Records whether a child pins its family. A pinned family makes its step a pivot, in every ancestor. */
+/**
+ * Records whether a child has taken an irreversible step. If so, the step that runs it becomes a pivot in
+ * every ancestor.
+ */
 async function setPin(
   tree: SagaTree,
   child: TransactionRecord,

@@ -28,7 +28,7 @@ interface ChildrenStepParts {
   evaluate<T>(work: () => Promise<T>): Promise<T | StepOutcome>;
 }
 
-/** One look of a parent at a step with children. The parent is parked between these looks. */
+/** One evaluation of a parent's step that has children. The parent holds no lease between evaluations. */
 export class ChildrenStep {
   readonly #parts: ChildrenStepParts;
 
@@ -73,8 +73,8 @@ export class ChildrenStep {
   }
 
   /**
-   * Children are stored ahead in small statements, and are not due. They count only once the family that
-   * includes them has committed, so an attempt that is interrupted starts none.
+   * Children are stored in advance in small statements, without a due time. They can start only once their
+   * family's row has committed, so an interrupted attempt starts none.
    */
   async #addChildren(family: Family, last?: TransactionRecord): Promise<StepOutcome | TreeChange> {
     const { context, log, parent, evaluate } = this.#parts;

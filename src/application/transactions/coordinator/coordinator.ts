@@ -212,7 +212,10 @@ export class Coordinator {
   }
 }
 
-/** A repeated key refers to the same transaction, so its caller must not be told to repeat it again. */
+/**
+ * A repeated key would return the same failure, so its code changes from `unavailable` to `aborted`, which is
+ * not retried.
+ */
 function spendKey(draft: TransactionRecord): void {
   if (draft.cause?.code !== 'unavailable') return;
   const message = 'The transaction with this idempotency key was given up: use a new key.';

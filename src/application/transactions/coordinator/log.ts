@@ -27,8 +27,8 @@ export const notFound = (id: string): HoldfastError =>
 /** The transactions of one service. All its instances share the log, and write by compare-and-set. */
 export class TransactionLog {
   /**
-   * Distinguishes this log from another of the same service, which must not presume that a transaction
-   * aborted.
+   * Identifies this log. If the service's database is replaced, the new log must not report the transactions
+   * of the old one as aborted.
    */
   readonly id: string;
   readonly isSqlite: boolean;

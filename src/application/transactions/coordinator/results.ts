@@ -47,7 +47,10 @@ export async function resultsOf(
   return results;
 }
 
-/** Dates are restored asynchronously, so the conditions of such a saga are left to the attempt. */
+/**
+ * Restoring dates is asynchronous, so the `when` conditions of a saga with dates are evaluated only when the
+ * step runs.
+ */
 export function hasDates(definition: TransactionDefinition): boolean {
   const schemas = [definition.schema, ...definition.steps.map(({ result, payload }) => result ?? payload)];
   return (

@@ -97,8 +97,8 @@ export class TransactionRun {
     const { decision } = this.#record;
     const code = decision === 'abort' ? step.compensate : step.run;
     const { attemptsMax, timeoutMs = limits.stepTimeoutMs } = step;
-    // Only a pivot or a final step counts as unsent. Any other may have made calls before the one that
-    // failed, so it is compensated.
+    // Only for a pivot or a final step does an unsent request prove that the attempt had no effect. Any other
+    // step may have made earlier calls, and is compensated.
     const reachIn = (error: unknown): AttemptDelivery | undefined => {
       const reach = deliveryFromError(error);
       return reach === 'unsent' && step.pivot !== true && current.isFinal !== true ? undefined : reach;
@@ -175,7 +175,8 @@ export class TransactionRun {
           if (isCancellationPending(draft)) throw new Cancelled();
           this.#settle(draft, outcome, nowMs);
         });
-        // The conflict that repeats a step is often with a signal, which has changed the record.
+        // A repeated run often follows a signal that has changed the record, so it checks the version before
+        // it commits.
         if (runCount > 1) return log.change(this.#record, change, tx);
         return log.changeAtCommit(this.#record, change, tx);
       });

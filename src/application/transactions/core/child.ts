@@ -1,4 +1,4 @@
-/** The transitions that a family imposes on its children and its parent. */
+/** The state changes of child sagas and their parent when a relative is aborted, cancelled or finished. */
 import { must } from '../../../foundation/std/index.ts';
 import {
   backOff,
@@ -23,7 +23,9 @@ function isIrreversible({ isPivot, isFinal, hasEffect, state }: StepRecord): boo
 /** Whether a pivot or a final step, of the saga or of one of its children, may have taken effect. */
 export const hasIrreversibleEffect = ({ steps }: TransactionRecord): boolean => steps.some(isIrreversible);
 
-/** Turns the abort that a child has asked for into a failed attempt, as after a pivot of its own. */
+/**
+ * Refuses a child's request to abort. Its failed step is retried, as it would be after a pivot of its own.
+ */
 export function denyAbort(child: TransactionRecord, nowMs: number): void {
   delete child.decision;
   delete child.cause;
@@ -50,12 +52,15 @@ export function abortParent(parent: TransactionRecord, cause: Failure, nowMs: nu
   if (parent.decision !== undefined || parent.isCancelled === true) return;
 
   abort(parent, { ...cause, step: currentStep(parent)?.name });
-  // This fences a coordinator that is looking at the children just now.
+  // The new fencing token stops a coordinator that is evaluating the children at this moment.
   parent.epoch += 1;
   park(parent, nowMs);
 }
 
-/** Parks a parent until its family wakes it. The rounds of a loop do not add up as attempts. */
+/**
+ * Releases a parent's lease until its children have ended. The attempt count is reset, so the rounds of a
+ * loop do not use up `attemptsMax`.
+ */
 export function waitForChildren(parent: TransactionRecord, familyId: string): void {
   const step = must(currentStep(parent), 'a step with children');
   step.familyId = familyId;

@@ -1,8 +1,7 @@
 /**
- * The children that one step of a saga runs, each at a position. The family is a row of its own, so that
- * their progress neither rewrites nor grows the parent's record.
- *
- * Invariants: at most `concurrency` children are active. A family is never both stopped and pinned.
+ * The shared record of the children that one step of a saga runs, each at a position. It is a row of its own,
+ * so that their progress neither rewrites nor grows the parent's record. Invariants: at most `concurrency`
+ * children are active. The parent is never aborted after a child has taken an irreversible step.
  */
 export interface Family {
   readonly id: string;

@@ -46,13 +46,16 @@ export interface TransactionRecord {
   finishedMs?: number;
 }
 
-/** A child's place in its family, and what it has agreed with it. */
+/** A child's position in its parent's step, and the permissions that it has requested or received. */
 export interface ParentLink {
   readonly id: string;
   readonly rootId: string;
   readonly familyId: string;
   readonly position: number;
-  /** Set while the child holds its lease in order to ask its family, and not for an attempt. */
+  /**
+   * Set while the child holds its lease in order to request a permission or report its end, not to run a
+   * step.
+   */
   request?: 'pivot' | 'abort' | 'report' | undefined;
   isPivotGranted?: boolean;
   /** Until this is set, the child's decision to abort is only a request. */

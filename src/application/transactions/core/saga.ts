@@ -73,7 +73,8 @@ export function mayRefuse(record: TransactionRecord): boolean {
 
 /** Continues a saga that is new, due, or whose owner's lease has expired. */
 export function resume(record: TransactionRecord, nowMs: number, attemptsMax?: number): void {
-  // A parent or a child that was only consulting its family has made no attempt.
+  // A parent or a child that was interrupted between steps, while updating its family's record, has made no
+  // attempt.
   if (record.parent?.request !== undefined || currentStep(record)?.kind === 'children') {
     proceed(record, nowMs);
     return;
@@ -216,7 +217,9 @@ export function proceed(record: TransactionRecord, nowMs: number): void {
   }
 }
 
-/** What a child has to ask its family before it goes on to `step`. */
+/**
+ * The permission that a child saga must request, or the end that it must report, before it goes on to `step`.
+ */
 function requestBefore(
   step: StepRecord | undefined,
   { decision }: TransactionRecord,
@@ -225,7 +228,7 @@ function requestBefore(
   if (decision === 'abort' && !link.isAbortGranted) return 'abort';
   if (step === undefined) return 'report';
 
-  // The children of a step ask for themselves.
+  // For a step that has children, each of those children requests its own permission.
   const cannotBeUndone = step.kind !== 'children' && (step.isPivot === true || step.isFinal === true);
   return decision === undefined && cannotBeUndone && !link.isPivotGranted ? 'pivot' : undefined;
 }
@@ -254,8 +257,9 @@ export function withdrawAttempt(record: TransactionRecord, nowMs: number): void 
 }
 
 /**
- * Withdraws an attempt at a local step that got no connection or write lock. It does not count, or the
- * children of a wide fan-out would be given up for waiting behind each other.
+ * Withdraws an attempt at a local step that got no connection or write lock. The attempt is not counted,
+ * because the many children of a fan-out would otherwise use up their attempts while they wait for
+ * connections.
  */
 export function postponeAttempt(record: TransactionRecord, error: string, nowMs: number): void {
   must(currentStep(record), 'a step of a leased saga').error = error;

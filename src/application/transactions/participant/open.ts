@@ -68,7 +68,8 @@ function serve(context: ServiceContext, locks: Locks, actions: Record<string, Ac
     if (await participant.inquire()) poller.within(0);
   });
 
-  // A backlog of old records must not delay the inquiries that end locks.
+  // Cleaning up has its own poller, so that a backlog of old records does not delay the queries that release
+  // locks.
   const cleanup = new Poller(context, recoveryPollOptions(limits.maintenanceMs), async () => {
     if (await participant.forget()) cleanup.within(0);
   });

@@ -173,7 +173,7 @@ function controlRoutes({ routes, auth }: GatewayConfig): ServedRoute[] {
   ];
 }
 
-/** Adds a key for the settings that decide whether a request is admitted, and to which service. */
+/** Adds a key that is equal for routes that admit the same requests to the same service. */
 function withAdmission(route: RouteRules): RouteRules {
   const { service, transaction, prefix, keepPrefix, hashBy, forwardToken } = route;
   const { auth, rateLimit, bodyBytesMax, priority, cors } = route;

@@ -12,7 +12,8 @@ export interface RoutePattern {
   readonly path?: string | undefined;
   readonly methods?: readonly string[] | undefined;
   /**
-   * Equal for routes that admit the same requests to the same service. A route without it equals no other.
+   * Routes with the same key admit the same requests to the same service. A route without a key matches no
+   * other.
    */
   readonly admission?: string | undefined;
 }

@@ -48,7 +48,7 @@ export interface AttemptOwner {
 interface HeldResponse {
   readonly head: string;
   readonly bytes: Buffer[];
-  /** Its source broke before the end of the body. */
+  /** The connection or link broke before the end of the body. */
   isTruncated?: boolean;
 }
 

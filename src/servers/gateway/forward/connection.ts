@@ -57,8 +57,8 @@ export interface ConnectionListener extends ResponseListener {
 
 /**
  * One connection to an instance, for one request at a time. Any anomaly closes it: unsolicited bytes, a
- * response before its request, or ambiguous framing. Invariant: it is idle in its pool and being read, or has
- * a user, or is closed.
+ * response before its request, or ambiguous framing. Invariant: it is idle in its pool and being read, or
+ * serves a request, or is closed.
  */
 export class InstanceConnection implements ResponseSource {
   readonly socket: Socket;
@@ -100,7 +100,7 @@ export class InstanceConnection implements ResponseSource {
     this.socket.resume();
   }
 
-  /** Assigns the next response to this user. */
+  /** Passes the next response to this listener. */
   begin(user: ConnectionListener): void {
     this.user = user;
     this.hasResponseBegun = false;
@@ -202,12 +202,12 @@ export class InstanceConnection implements ResponseSource {
   /** The response has ended at `end`. */
   #finish(bytes: Buffer, end: number): void {
     const { user } = this;
-    // The user has already released the connection.
+    // The listener has already released the connection.
     if (user === undefined) return;
     this.served += 1;
     this.#isInBody = false;
     this.user = undefined;
-    // The user may have paused on the last part, which would block the next user forever.
+    // The listener may have paused the socket at the last part, which would block the next request forever.
     if (this.socket.isPaused()) this.socket.resume();
     // After an early response the instance still expects body, and would read the next request as that.
     this.#released(this, this.reader.isKeptAlive && end === bytes.length && this.hasWholeRequest);

@@ -19,7 +19,7 @@ export class LinkedRequest implements ResponseSource, StreamHandlers {
   readonly reader: ResponseReader = reader;
   readonly bodyEnd: BodyEnd = new BodyEnd();
   readonly authority: string;
-  /** Backpressure withholds the stream's credit. */
+  /** Backpressure works by not granting the stream further flow-control credit. */
   readonly socket: ResponseSource['socket'] = this;
   /** A link is never closed for being idle, so a failed request is not resent. */
   readonly served = 0;

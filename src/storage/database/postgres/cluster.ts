@@ -38,7 +38,7 @@ export class Cluster {
     await Promise.all(this.servers.map((server) => server.probe()));
     this.#elect();
     const { position } = must(this.primary('read').health, 'the health of the primary');
-    // Lag is measured against positions from before the check of a replica.
+    // The primary's position is read first, because a replica's lag is measured against earlier positions.
     this.positions.add(position);
     const replicas = this.servers.filter((server) => this.roleOf(server) === 'replica');
     await Promise.all(replicas.map((server) => server.probe()));

@@ -93,7 +93,8 @@ export class PostgresEngine implements Engine {
   async #mayWrite(statement: Statement): Promise<boolean> {
     if (statement === writingRoutines || statement.bookkeeping !== undefined) return false;
 
-    // Another program may have added a function. While the server is down, the last list has to do.
+    // Another program may have added a function, so the list is read again. While the server is down, the
+    // previous list is used.
     await this.schemaChanged().catch(ignore);
     return usesWritingRoutine(statement.sql, this.#writingRoutines);
   }

@@ -73,7 +73,8 @@ export class ConnectionPool {
   async acquire({ isUrgent, waitMs, scope = noScope }: AcquireOptions = {}): Promise<PostgresConnection> {
     const clock = this.#clock;
     const endMs = waitMs === undefined ? retryDeadlineMs(clock, limits.retryMsMax) : clock.nowMs() + waitMs;
-    // An urgent statement is short and waits for no other service, so it is not counted against its own.
+    // An urgent statement is short and waits for no other service, so it does not count towards its service's
+    // share.
     const holder = isUrgent || scope === noScope ? undefined : scope;
     if (!(await this.#permits.acquire(endMs, isUrgent, holder))) {
       throw new Error('No pooled connection became free. Inside a transaction, query through its tx.');

@@ -40,7 +40,10 @@ export class Prologue {
     this.#isExclusive = isExclusive;
   }
 
-  /** Whether the statement has to run before the queries that the platform has made. */
+  /**
+   * Whether the handler's statement must run before the platform's earlier queries, so that the transaction
+   * has to start over.
+   */
   mustGoFirst({ sql }: Statement): boolean {
     const hasSnapshot = this.#isExclusive || this.#ofPlatform.length > 0;
     if (this.#isOver || !hasSnapshot || operationOf(sql).kind !== 'other') return false;

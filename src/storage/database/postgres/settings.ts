@@ -5,12 +5,15 @@
  */
 import pg from 'pg';
 
-/** The platform uses the values that the connection began with. Setting the first resets the second. */
+/**
+ * The settings that the platform resets to the connection's initial values. The order matters:
+ * `session_authorization` resets `role`.
+ */
 const initialNames = ['session_authorization', 'role', 'search_path', 'statement_timeout', 'lock_timeout'];
 
 /**
- * In a serializable transaction, a scan of a small table conflicts with every write to that table. A scan
- * that cannot be avoided then looks costly enough to be compiled.
+ * Sequential scans are disabled, because in a serializable transaction they conflict with every write to the
+ * table. JIT is disabled too, because the planner would then compile any scan that it cannot avoid.
  */
 const disabledNames = ['enable_seqscan', 'jit'];
 

@@ -76,7 +76,7 @@ function lockSql(kind: BeginOptions['kind'], scope: Scope): string {
     SET LOCAL lock_timeout = ${limits.migrationLockMs}; SELECT ${id}`;
 }
 
-/** It only carries the deferred statements. */
+/** An empty statement, sent only so that the deferred statements go with it. */
 const carrier: Statement = { sql: 'SELECT', parameters: [], bookkeeping: 'ordinary' };
 
 interface Parts {
@@ -255,7 +255,7 @@ class PostgresTransaction implements Session {
     const deferred = this.#takeDeferred();
     const commands: (string | Statement)[] = this.#hasBegun ? [] : beginCommands(this.#options, scope);
 
-    // Selecting the id takes the snapshot, so it waits for a statement that does that anyway.
+    // Selecting the transaction id takes the snapshot, so it is postponed until a statement takes one anyway.
     const takesSnapshot = kind !== 'other' || deferred.length > 0;
     if (this.#isWrite && this.#id === undefined && takesSnapshot) commands.push(`SELECT ${id}`);
 
@@ -276,7 +276,8 @@ class PostgresTransaction implements Session {
     const send = (repeated: Statement): Promise<Result> => this.#send(repeated);
     this.#id = undefined;
     this.#hasPlatformSettings = false;
-    // They are among the platform's statements, which are repeated below.
+    // The deferred statements are dropped, because they are repeated below with the platform's other
+    // statements.
     this.#takeDeferred();
 
     try {

@@ -7,7 +7,7 @@ import { type Column, jsonType } from './column.ts';
 
 interface Row extends Omit<Column, 'type'> {
   readonly declared: string;
-  /** The type below all domains. That of an array begins with an underscore. */
+  /** The base type, with any domains resolved. The name of an array type begins with an underscore. */
   readonly base: string;
   readonly labels: string[];
 }
