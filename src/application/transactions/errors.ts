@@ -6,7 +6,8 @@ import {
   recognizeAcrossCopies,
 } from '../../foundation/std/index.ts';
 import type { Failure } from './core/record.ts';
-import type { AttemptDelivery } from './core/saga.ts';
+import type { AttemptDelivery, StepOutcome } from './core/saga.ts';
+import type { StepDefinition } from './define.ts';
 import { limits } from './limits.ts';
 
 /**
@@ -78,3 +79,14 @@ function isCutOff(error: unknown, depth: number): boolean {
 export const errorText = (error: unknown): string => describeError(error).slice(0, limits.errorLengthMax);
 
 export const usageError = (text: string): HoldfastError => new HoldfastError('internal', text);
+
+/** Converts what a step's code has thrown. A step is irreversible if it is a pivot or a final step. */
+export function outcomeOfError(error: unknown, step: StepDefinition, isIrreversible: boolean): StepOutcome {
+  const failure = refusalFromError(error);
+  if (failure) return { type: 'refused', failure, isConclusive: step.isRefusalConclusive };
+
+  // Any other step may have made calls before the one that was not sent, and is compensated.
+  const delivery = deliveryFromError(error);
+  const reach = delivery === 'unsent' && !isIrreversible ? undefined : delivery;
+  return { type: 'failed', error: errorText(error), attemptsMax: step.attemptsMax, reach };
+}

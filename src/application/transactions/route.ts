@@ -69,14 +69,13 @@ export async function serveTransactionRoutes(
 
   app.all('/*', async (request, reply) => {
     const routed = routedOf(request);
-    const {
-      target,
-      params: { id = '' },
-    } = routed;
-    if (routed.revokedUser !== undefined)
-      return repeat(coordinator, routes.get(target), routed, request, reply);
+    const { target } = routed;
+    const { id = '' } = routed.params;
+    const targetRoute = routes.get(target);
+
+    if (routed.revokedUser !== undefined) return repeat(coordinator, targetRoute, routed, request, reply);
     if (target === 'status') return findStatus(context, coordinator, others, id);
-    if (target !== 'cancel') return start(context, coordinator, routes.get(target), routed, request, reply);
+    if (target !== 'cancel') return start(context, coordinator, targetRoute, routed, request, reply);
 
     const { name, startedBy } = await coordinator.log.get(id);
     reply.header('x-transaction-id', id);
@@ -102,18 +101,16 @@ async function start(
   reply: FastifyReply,
 ): Promise<FastifyReply> {
   if (route === undefined) throw new HoldfastError('unavailable', 'The route is being loaded: try again.');
+
   const request = { user, isLab, params, query: query as RouteRequest['query'], body };
   const { transaction, input } = await route.start(request, context);
   if (!route.transactions.includes(transaction)) {
     throw usageError(`The route chose ${transaction?.name}, which is not among its transactions.`);
   }
+
   const options = { key: keyOf(user?.id, headers), startedBy: user?.id };
-  return respond(
-    coordinator,
-    transaction,
-    await coordinator.clientOf(transaction).start(input, options),
-    reply,
-  );
+  const id = await coordinator.clientOf(transaction).start(input, options);
+  return respond(coordinator, transaction, id, reply);
 }
 
 async function repeat(
@@ -162,14 +159,17 @@ async function findStatus(
   if (!isTransactionId(id)) throw notFound(id);
   const [record] = await coordinator.log.find([id]);
   if (record !== undefined) return statusOf(detailsOf(record));
+
   const headers = keyHeaders(env.clusterKey);
   const request = { path: `${paths.transactions}/${id}`, headers, timeoutMs: limits.participantTimeoutMs };
   const responses = await Promise.all(
     others.map((name) => calls.request(name, request).catch(() => undefined)),
   );
+
   const found = responses.find((response) => response?.status === 200);
   if (found !== undefined) return statusOf(found.json() as TransactionStatus);
   if (responses.every((response) => response?.status === 404)) throw notFound(id);
+
   const text = 'A service that may have this transaction is unavailable: try again in a moment.';
   throw new HoldfastError('unavailable', text, { retryAfterMs: 1_000 });
 }

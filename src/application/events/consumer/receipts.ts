@@ -54,7 +54,8 @@ export async function trimReceipts(
   { database, host }: ServiceContext,
   signal: AbortSignal,
 ): Promise<void> {
-  const [tables, beforeMs] = [ownTables(database), Math.floor(host.clock.wallMs() - limits.receiptMs)];
+  const tables = ownTables(database);
+  const beforeMs = Math.floor(host.clock.wallMs() - limits.receiptMs);
   const first = tables
     .selectFrom('holdfast_event_receipts')
     .select('newest')

@@ -23,7 +23,10 @@ export function outboxWriter(
   return async (tx, { name }, payloads) => {
     const type = types.get(name);
     if (type === undefined) throw misuse(`The service cannot publish ${name}: list it in its "publishes".`);
-    const [trace, created] = [currentTraceparent() ?? null, Math.floor(clock.wallMs())];
+
+    const trace = currentTraceparent() ?? null;
+    const created = Math.floor(clock.wallMs());
+
     for (let start = 0; start < payloads.length; start += limits.batchMax) {
       const rows = [];
       // An id is random, because a restore or a failover repeats anything that the database counts.
@@ -33,6 +36,7 @@ export function outboxWriter(
         const hash = (type.key === undefined ? random.u32() : hash32(key)) >>> 1;
         rows.push([key.toWellFormed(), hash, payload, `${prefix}-${rows.length}`]);
       }
+
       await sql`INSERT INTO holdfast_events (service, name, trace, created, key, hash, payload, uid)
         SELECT ${type.source}, ${name}, ${trace}, CAST(${created} AS BIGINT),
           value ->> 0, CAST(value ->> 1 AS INTEGER), value ->> 2, value ->> 3
@@ -49,6 +53,7 @@ async function encode(type: EventType, given: unknown): Promise<{ key: string; p
       `The payload of ${type.name} does not match its schema: ${describeProblems(encoded.problems)}`,
     );
   }
+
   const { value, json } = encoded;
   const payload = JSON.stringify(json);
   if (payload.length > limits.payloadLengthMax) {
@@ -57,6 +62,7 @@ async function encode(type: EventType, given: unknown): Promise<{ key: string; p
     );
   }
   if (type.key === undefined) return { key: '', payload };
+
   const key = type.key(value as never);
   const isKey = Number.isFinite(key) || (typeof key === 'string' && !key.includes('\0'));
   // The prefix distinguishes every real key from the empty key of an independent event.

@@ -177,20 +177,26 @@ export class Coordinator {
     const { name, schema } = definition;
     const input = await storable(schema, given, `The input of ${name}`);
     refuseUnstorableText(input, `The input of ${name}`, this.#context.database);
+
     const nowMs = Math.floor(host.clock.wallMs());
     const fields = { id: newId(host), input, startedBy, traceparent: currentTraceparent() };
     const record = newRecord(definition, fields, nowMs);
 
     const plan = { context: this.#context, definition };
     if (tx === undefined && this.#scheduler.capacity > 0) claim(record, nowMs, plan);
-    const stored = await this.log.create(record, key === undefined ? null : hashKey(name, key), tx);
-    if (stored !== record && !isDeepStrictEqual(withDefaults(schema, stored.input), input)) {
+
+    const storedKey = key === undefined ? null : hashKey(name, key);
+    const stored = await this.log.create(record, storedKey, tx);
+    const isRepeated = stored !== record;
+
+    if (isRepeated && !isDeepStrictEqual(withDefaults(schema, stored.input), input)) {
       throw new HoldfastError('already_exists', 'This idempotency key was used with a different input.');
     }
-    if (stored !== record && stored.cause?.code === 'unavailable' && !mayStillCommit(stored)) {
+    if (isRepeated && stored.cause?.code === 'unavailable' && !mayStillCommit(stored)) {
       return this.log.change(stored, spendKey, tx);
     }
-    if (stored === record && record.isLeased) this.#scheduler.run(record);
+
+    if (!isRepeated && record.isLeased) this.#scheduler.run(record);
     else this.#scheduler.pollWithin(limits.pollAfterCallerMs);
     return stored;
   }

@@ -45,6 +45,7 @@ export class Outcomes {
       waitEndMs(clock, timeoutMs ?? limits.outcomeWaitMs),
       clock.nowMs() + (timeoutMs ?? Number.POSITIVE_INFINITY),
     );
+
     const isReached = ({ steps }: TransactionRecord): boolean =>
       steps.some(({ name, state }) => name === until && (state === 'done' || state === 'skipped'));
     const isReady = (record: TransactionRecord): boolean => {
@@ -53,11 +54,14 @@ export class Outcomes {
       // A commit is reported after one attempt to announce it, so that usually no lock is left.
       return record.decision === 'abort' || (record.decision === 'commit' && !record.isLeased);
     };
+
     const record = isReady(known) ? known : await this.#watch(known, isReady, endMs);
     if (record.cause !== undefined && !mayStillCommit(record))
       throw new TransactionError(record.id, record.cause);
+
     const isFarEnough = record.decision === undefined && isReached(record);
     if (record.decision === 'commit' || isFarEnough) return record;
+
     const message = `The outcome of the transaction ${record.id} is not known yet.`;
     throw new TransactionError(record.id, { code: 'deadline_exceeded', message });
   }

@@ -9,9 +9,9 @@ import type { TreeChange, TreeWriter } from '../children/tree-writer.ts';
 import type { Phase } from '../core/participation.ts';
 import { lease, type TransactionRecord } from '../core/record.ts';
 import {
-  type AttemptDelivery,
   currentStep,
   hasBegun,
+  isCancelling,
   mayRefuse,
   mayStillCommit,
   postponeAttempt,
@@ -22,7 +22,7 @@ import {
 } from '../core/saga.ts';
 import { acknowledge, decide, uninformedParticipants, type Votes } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
-import { deliveryFromError, errorText, refusalFromError, usageError } from '../errors.ts';
+import { deliveryFromError, errorText, outcomeOfError, usageError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { storable, storableResult } from '../values.ts';
 import { paths, post, type StepRequest, type StepResponse } from '../wire.ts';
@@ -47,8 +47,11 @@ export class FencedError extends Error {}
 /** Rolls back a local step whose saga was cancelled while it ran. */
 class Cancelled extends Error {}
 
-const isCancellationPending = ({ isCancelled, decision }: TransactionRecord): boolean =>
-  isCancelled === true && decision === undefined;
+/** After another writer's change, the step runs again under a renewed lease, unless it was cancelled. */
+const resumeAfterChange: Change = (draft, nowMs) => {
+  if (isCancelling(draft)) proceed(draft, nowMs);
+  else lease(draft, nowMs);
+};
 
 const timeoutError = (timeoutMs: number): HoldfastError =>
   new HoldfastError('deadline_exceeded', `The step did not finish within ${timeoutMs} ms.`);
@@ -91,49 +94,49 @@ export class TransactionRun {
   async #attempt(): Promise<StepOutcome | TreeChange | undefined> {
     const current = must(currentStep(this.#record), 'a step of a leased saga');
     const { name, kind } = current;
+    const { decision } = this.#record;
     this.#thrown = undefined;
+
     const step = this.#stepNamed(name);
     if (step?.kind !== kind) return { type: 'missing', error: this.#missing(name) };
-    const { decision } = this.#record;
-    const code = decision === 'abort' ? step.compensate : step.run;
+
     const { attemptsMax, timeoutMs = limits.stepTimeoutMs } = step;
-    // Only for a pivot or a final step does an unsent request prove that the attempt had no effect. Any other
-    // step may have made earlier calls, and is compensated.
-    const reachIn = (error: unknown): AttemptDelivery | undefined => {
-      const reach = deliveryFromError(error);
-      return reach === 'unsent' && step.pivot !== true && current.isFinal !== true ? undefined : reach;
-    };
+    const isIrreversible = step.pivot === true || current.isFinal === true;
     const failed = (error: unknown): StepOutcome => {
       this.#thrown = error;
-      const failure = refusalFromError(error);
-      return failure
-        ? { type: 'refused', failure, isConclusive: step.isRefusalConclusive }
-        : { type: 'failed', error: errorText(error), attemptsMax, reach: reachIn(error) };
-    };
-    const invoke = async (context: object): Promise<StepOutcome> => {
-      const returned = await code?.(context);
-      return { type: 'done', ...(decision === undefined && (await storableResult(step.result, returned))) };
+      return outcomeOfError(error, step, isIrreversible);
     };
 
     let given: StepValues;
     try {
       given = await this.#contextOf(name);
-      const isOpen = decision === undefined && !hasBegun(current);
-      if (isOpen && step.when !== undefined && !step.when(given)) return { type: 'skipped' };
+      const maySkip = decision === undefined && !hasBegun(current);
+      if (maySkip && step.when !== undefined && !step.when(given)) return { type: 'skipped' };
       if (step.waitMs !== undefined) return { type: 'wait', untilMs: this.#waitEndMs(step, given) };
     } catch (error) {
       return { ...failed(error), reach: 'unsent' } as StepOutcome;
     }
 
     if (step.children !== undefined) return this.#runChildren(step.children, given, failed);
+
+    const phase = decision === 'abort' ? 'compensate' : 'run';
     if (kind === 'remote') {
-      const response = await this.#renewing(this.#send(name, decision === 'abort' ? 'compensate' : 'run'));
+      const response = await this.#renewing(this.#send(name, phase));
       return response.type === 'failed' ? { ...response, attemptsMax } : response;
     }
+
+    const code = step[phase];
     if (code === undefined) return { type: 'done' };
+
+    const invoke = async (context: object): Promise<StepOutcome> => {
+      const returned = await code(context);
+      if (decision !== undefined) return { type: 'done' };
+      return { type: 'done', ...(await storableResult(step.result, returned)) };
+    };
     if (kind === 'local') return this.#commitLocally((tx) => invoke({ ...given, tx }), failed);
-    const value = (): StepOutcome => failed(timeoutError(timeoutMs));
-    return this.#renewing(invoke(given).catch(failed), { ms: timeoutMs, value });
+
+    const timeout = { ms: timeoutMs, value: () => failed(timeoutError(timeoutMs)) };
+    return this.#renewing(invoke(given).catch(failed), timeout);
   }
 
   #runChildren(
@@ -172,7 +175,7 @@ export class TransactionRun {
         const outcome = await invoke(tx);
 
         const change = this.#owned((draft, nowMs) => {
-          if (isCancellationPending(draft)) throw new Cancelled();
+          if (isCancelling(draft)) throw new Cancelled();
           this.#settle(draft, outcome, nowMs);
         });
         // A repeated run often follows a signal that has changed the record, so it checks the version before
@@ -184,7 +187,7 @@ export class TransactionRun {
       if (error instanceof FencedError || isOutcomeUnknown(error)) throw error;
 
       if (log.tableOf(this.#record).isVersionConflict(error)) {
-        await this.#store((draft, nowMs) => (isCancellationPending(draft) ? proceed : lease)(draft, nowMs));
+        await this.#store(resumeAfterChange);
         return undefined;
       }
 
@@ -272,31 +275,32 @@ export class TransactionRun {
     const record = this.#record;
     const step = this.#stepNamed(name);
     if (step?.service === undefined) return { type: 'failed', error: this.#missing(name) };
+
     let isSent = false;
     try {
       const needsInput = phase === 'run' || phase === 'prepare';
-      const input = !needsInput
-        ? undefined
-        : step.input
-          ? step.input(await this.#contextOf(name))
-          : inputOf(record);
+      let input = needsInput ? inputOf(record) : undefined;
+      if (needsInput && step.input) input = step.input(await this.#contextOf(name));
+
       const json: StepRequest = {
-        ...{ coordinator: context.name, log: log.id, id: record.id, step: name, phase },
+        coordinator: context.name,
+        log: log.id,
+        id: record.id,
+        step: name,
+        phase,
         action: step.action ?? name,
         input: await storable(undefined, input, `The input of ${name}`),
         ...(record.kind === 'saga' && mayStillCommit(record) && { mayKeep: true }),
         mayRefuse: mayRefuse(record),
       };
+
       const timeoutMs = step.timeoutMs ?? limits.participantTimeoutMs;
       isSent = true;
       return await post(context, step.service, { path: paths.participant, json, timeoutMs });
     } catch (error) {
       this.#thrown = error;
-      return {
-        type: 'failed',
-        error: errorText(error),
-        reach: isSent && deliveryFromError(error) !== 'unsent' ? 'cut off' : undefined,
-      };
+      const mayHaveArrived = isSent && deliveryFromError(error) !== 'unsent';
+      return { type: 'failed', error: errorText(error), reach: mayHaveArrived ? 'cut off' : undefined };
     }
   }
 

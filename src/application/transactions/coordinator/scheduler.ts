@@ -72,6 +72,7 @@ export class Scheduler {
         this.#maintenance.within(limits.pollMs);
       }
     });
+
     const { meter } = context;
     const finished = meter.counter(
       {
@@ -82,6 +83,7 @@ export class Scheduler {
       ['name', 'outcome'],
     );
     this.#countFinished = (name, outcome) => finished.of(name, outcome).add(1);
+
     const gauge = (name: string, description: string, read: () => number): void =>
       meter.gauge({ name, unit: '{transaction}', description }, [], (report) => report(read()));
     gauge('holdfast.transactions.stuck', 'Stuck transactions in the log.', () => this.#stuckCount);
@@ -114,6 +116,7 @@ export class Scheduler {
     const { context, definitions } = this.#options;
     const { id, name, traceparent } = record;
     const run = new TransactionRun(this.#parts, definitions.get(name), record);
+
     // The run keeps the trace of the request that started it, but not the request's deadline.
     const running = runInContext(new CallContext({ random: context.host.random, traceparent }), () =>
       run.execute().catch((error: unknown) => {
@@ -155,12 +158,16 @@ export class Scheduler {
     const { context, log } = this.#options;
     const count = Math.min(this.capacity, limits.batchLengthMax);
     if (count <= 0) return;
+
     const records = await log.due(context.host.clock.wallMs() + limits.pollMs, count);
     const nowMs = context.host.clock.wallMs();
     const due = records.filter(({ id, dueMs }) => (dueMs as number) <= nowMs && !this.#runs.has(id));
     const next = records.find(({ dueMs }) => (dueMs as number) > nowMs);
+    const mayHaveMoreDue = records.length === count && due.length > 0;
+
     if (next !== undefined) this.#poller.within((next.dueMs as number) - nowMs);
-    else if (records.length === count && due.length > 0) this.#poller.within(0);
+    else if (mayHaveMoreDue) this.#poller.within(0);
+
     await Promise.all(due.map((record) => this.#claim(record, isDue)));
   }
 
@@ -168,6 +175,7 @@ export class Scheduler {
     const { context, definitions } = this.#options;
     const isInLocalStep = known.isLeased && currentStep(known)?.kind === 'local';
     if (isInLocalStep && (await this.#options.log.isHeld(known.id))) return;
+
     try {
       const record = await this.#options.log.change(known, (draft, nowMs) => {
         if (!mayClaim(draft, nowMs)) throw new FencedError();

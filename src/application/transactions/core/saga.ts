@@ -84,9 +84,10 @@ export function resume(record: TransactionRecord, nowMs: number, attemptsMax?: n
     fail(record, interruption, 'cut off');
     record.interruptions = (record.interruptions ?? 0) + 1;
   }
-  const { interruptions = 0 } = record;
+
   // One interruption is usually a restart. Several suggest that the step itself kills its process.
-  if (record.isLeased && interruptions > 1 && !isCancelling(record)) holdBack(record, nowMs, attemptsMax);
+  const wasInterruptedAgain = record.isLeased && (record.interruptions ?? 0) > 1;
+  if (wasInterruptedAgain && !isCancelling(record)) holdBack(record, nowMs, attemptsMax);
   else proceed(record, nowMs);
 }
 
@@ -95,9 +96,12 @@ function holdBack(record: TransactionRecord, nowMs: number, ownMax: number | und
   const step = must(currentStep(record), 'a step that was attempted');
   const { interruptions = 0 } = record;
   const isLimited = record.decision === undefined && !isPastPivot(record) && Number.isFinite(attemptsMax);
-  if (interruptions < limits.interruptionsMax && !(isLimited && step.attempts >= attemptsMax)) {
+  const hasUsedAllAttempts = isLimited && step.attempts >= attemptsMax;
+
+  if (interruptions < limits.interruptionsMax && !hasUsedAllAttempts) {
     // The sagas that shared the process resume at different times, so that they do not crash together again.
-    park(record, nowMs + (Number.parseInt(record.id.slice(0, 6), 16) % limits.backoffMsMax));
+    const jitterMs = Number.parseInt(record.id.slice(0, 6), 16) % limits.backoffMsMax;
+    park(record, nowMs + jitterMs);
   } else if (isLimited && mayGiveUp(record, step)) {
     giveUp(record, step);
     proceed(record, nowMs);
@@ -133,6 +137,7 @@ export function settle(
   const step = must(currentStep(record), 'a step that was attempted');
   const failuresBefore = record.failures;
   delete record.interruptions;
+
   if (outcome.type === 'kept') {
     // No step has been compensated, and no caller has been told of an outcome.
     record.decision = 'commit';
@@ -151,23 +156,34 @@ export function settle(
     fail(record, outcome.error, outcome.reach);
     const isSpent = step.attempts >= attemptsMaxOf(record, outcome.attemptsMax);
     if (isSpent && mayGiveUp(record, step)) giveUp(record, step);
-  } else if (mayRefuse(record) && mayHaveIrreversibleEffect(step) && outcome.isConclusive !== true) {
-    fail(
-      record,
-      `An earlier attempt may have taken effect. This one was refused: ${outcome.failure.message}`,
-    );
+  } else {
+    settleRefusal(record, step, outcome);
+  }
+
+  const hasFailed = record.failures > failuresBefore;
+  if (!hasFailed || isCancelling(record)) proceed(record, nowMs);
+  else if (pauseMs === undefined) backOff(record, nowMs);
+  else park(record, nowMs + pauseMs);
+}
+
+function settleRefusal(
+  record: TransactionRecord,
+  step: StepRecord,
+  outcome: Extract<StepOutcome, { type: 'refused' }>,
+): void {
+  const { failure } = outcome;
+
+  if (mayRefuse(record) && mayHaveIrreversibleEffect(step) && outcome.isConclusive !== true) {
+    fail(record, `An earlier attempt may have taken effect. This one was refused: ${failure.message}`);
   } else if (mayRefuse(record)) {
-    step.error = outcome.failure.message;
+    step.error = failure.message;
     // A participant's refusal covers all attempts. Other code may have had an effect in an earlier one.
     if (step.kind === 'remote' || outcome.isConclusive === true) step.hasEffect = false;
     step.isInDoubt = false;
-    abort(record, { ...outcome.failure, step: step.name });
+    abort(record, { ...failure, step: step.name });
   } else {
-    fail(record, outcome.failure.message);
+    fail(record, failure.message);
   }
-  if (record.failures <= failuresBefore || isCancelling(record)) proceed(record, nowMs);
-  else if (pauseMs === undefined) backOff(record, nowMs);
-  else park(record, nowMs + pauseMs);
 }
 
 /**
@@ -180,8 +196,10 @@ export function signal(
   nowMs: number,
 ): boolean {
   if (step.signal !== undefined) return JSON.stringify(step.signal.payload) === JSON.stringify(payload);
+
   const isOver = step.state === 'done' || step.state === 'skipped';
   if (isOver || record.decision !== undefined || record.isCancelled === true) return false;
+
   step.signal = { payload };
   if (step.state === 'waiting') wake(record, nowMs);
   return true;
@@ -189,7 +207,7 @@ export function signal(
 
 /** Moves on to the next attempt, wait or end. */
 export function proceed(record: TransactionRecord, nowMs: number): void {
-  if (isCancelling(record)) abort(record, admitting(record, cancellation), 'cancelled');
+  if (isCancelling(record)) abort(record, causeOfAbort(record, cancellation), 'cancelled');
   const step = currentStep(record);
   const { parent } = record;
   if (parent !== undefined) parent.request = requestBefore(step, record, parent);
@@ -281,11 +299,11 @@ const mayGiveUp = (record: TransactionRecord, step: StepRecord): boolean =>
 
 function giveUp(record: TransactionRecord, { name }: StepRecord): void {
   const message = `The step ${name} did not succeed: try again later.`;
-  abort(record, admitting(record, { code: 'unavailable', message, step: name }));
+  abort(record, causeOfAbort(record, { code: 'unavailable', message, step: name }));
 }
 
 /** Returns the cause, or one that makes the saga end as `abandoned` if an effect may remain. */
-function admitting({ steps }: TransactionRecord, cause: Failure): Failure {
+function causeOfAbort({ steps }: TransactionRecord, cause: Failure): Failure {
   const lasting = steps.find(hasLastingEffect);
   if (lasting === undefined) return cause;
   const message = `The transaction was given up, and an effect of its step ${lasting.name} may remain.`;
@@ -319,10 +337,11 @@ function fail(record: TransactionRecord, error: string, reach?: AttemptDelivery)
   step.error = error;
   record.failures += 1;
   if (reach === 'unsent') return;
+
   // A local step commits together with its outcome, so only other steps can have an unknown outcome.
   if (step.kind === 'step' || step.kind === 'remote') step.hasEffect = true;
-  if (step.hasEffect === true && reach === 'cut off' && record.decision === undefined)
-    step.isInDoubt = true;
+  const wasCutOff = reach === 'cut off' && record.decision === undefined;
+  if (step.hasEffect === true && wasCutOff) step.isInDoubt = true;
 }
 
 export function abort(

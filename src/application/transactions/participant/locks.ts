@@ -74,18 +74,23 @@ export class Locks implements Guard {
   async read<T>(read: () => Promise<T>, keysOf: (result: T) => readonly string[]): Promise<T> {
     // The locks are read first: one that is released during the read would otherwise be missed.
     let held = (await this.#reader.selectFrom(this.#table).select(['key', 'id']).execute()) as Lock[];
-    for (const endMs = this.#endMs(); ; ) {
+    const endMs = this.#endMs();
+
+    for (;;) {
       const result = await read();
       const keys = new Set(held.length === 0 ? [] : keysOf(result));
       const blocking = held.filter(({ key }) => keys.has(key));
       if (blocking.length === 0) return result;
+
       await this.#waitForRelease(blocking, endMs);
       held = held.filter(({ key }) => !keys.has(key));
     }
   }
 
   async write<T>(keys: readonly string[], work: (tx: Transaction<AnyTables>) => Promise<T>): Promise<T> {
-    for (const endMs = this.#endMs(); ; ) {
+    const endMs = this.#endMs();
+
+    for (;;) {
       try {
         return await this.#database.transaction().execute(async (tx) => {
           await this.check(tx, keys);
@@ -109,6 +114,7 @@ export class Locks implements Guard {
     if (keys.length > limits.keysMax || keys.some(({ length }) => length > limits.keyLengthMax)) {
       throw usageError(`A step may lock ${limits.keysMax} keys of ${limits.keyLengthMax} characters each.`);
     }
+
     const since = Math.floor(this.#clock.wallMs());
     const rows = [...new Set(keys)].map((key) => ({ key, id, step, since }));
     await bookkeeping(tx).insertInto(this.#table).values(rows).execute();
@@ -146,6 +152,7 @@ export class Locks implements Guard {
     if (!Array.isArray(keys) || keys.some((key) => typeof key !== 'string')) {
       throw usageError('Keys must be a list of strings, such as ["user:7"].');
     }
+
     const locks: Lock[] = [];
     for (let at = 0; at < keys.length; at += limits.keysMax) {
       const some = keys.slice(at, at + limits.keysMax);
@@ -158,17 +165,16 @@ export class Locks implements Guard {
   /** Waits for these holders only, so that a stream of later transactions cannot starve a reader. */
   async #waitForRelease(locks: readonly Lock[], endMs: number): Promise<void> {
     const holders = new Set(locks.map(({ id }) => id));
-    for (
-      let held = locks, pauseMs = 2;
-      held.length > 0;
-      pauseMs = Math.min(2 * pauseMs, limits.lockPollMsMax)
-    ) {
+    let held = locks;
+    let pauseMs = 2;
+
+    while (held.length > 0) {
       if (this.#clock.nowMs() + pauseMs >= endMs) throw new Locked(held);
       await after(this.#clock, pauseMs);
-      const found = await this.#find(
-        this.#plain,
-        held.map(({ key }) => key),
-      );
+      pauseMs = Math.min(2 * pauseMs, limits.lockPollMsMax);
+
+      const keys = held.map(({ key }) => key);
+      const found = await this.#find(this.#plain, keys);
       held = found.filter(({ id }) => holders.has(id));
     }
   }

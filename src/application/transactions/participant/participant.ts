@@ -81,16 +81,17 @@ export class Participant {
       const isKept = phase === 'compensate' && record.state === 'done';
       if (isAction && failure !== undefined) return { type: 'refused', failure };
 
+      const action = this.#actions.get(record.action);
       if (wasApplied === true && phase !== 'prepare' && phase !== 'abort') {
-        await this.#actions
-          .get(record.action)
-          ?.after?.({ input, result, transactionId, phase: isKept ? 'run' : phase });
+        await action?.after?.({ input, result, transactionId, phase: isKept ? 'run' : phase });
       }
+
       if (phase === 'commit' && this.#unlocksLater(record.action)) await this.#unlock(request);
       return { type: isKept ? 'kept' : 'done', result, lost };
     } catch (error) {
       // The coordinator gets only the message. Waiting for a lock or the database is no fault of the action.
-      if (!(error instanceof HoldfastError && error.code === 'unavailable')) {
+      const isBusy = error instanceof HoldfastError && error.code === 'unavailable';
+      if (!isBusy) {
         this.#context.log.warn({
           status: 'action failed',
           transaction: transactionId,
@@ -99,6 +100,7 @@ export class Participant {
           error,
         });
       }
+
       const mayHaveEffect = isApplied || isOutcomeUnknown(error);
       return { type: 'failed', error: errorText(error), ...(mayHaveEffect && { reach: 'cut off' }) };
     }
@@ -110,16 +112,18 @@ export class Participant {
    * replicas, so it must not find them released by then.
    */
   #unlocksLater(action: string): boolean {
-    return (
-      this.#actions.get(action)?.after !== undefined || this.#context.database.status().servers.length > 1
-    );
+    const hasAfterHook = this.#actions.get(action)?.after !== undefined;
+    const hasReplicas = this.#context.database.status().servers.length > 1;
+    return hasAfterHook || hasReplicas;
   }
 
   /** A failover may have lost the commit, and the keys must then stay locked until it is repeated. */
   #unlock(request: StepRequest): Promise<void> {
     return this.#locks.write([], async (tx) => {
-      if ((await this.#find(tx, request.id, request.step))?.state !== 'committed')
+      const record = await this.#find(tx, request.id, request.step);
+      if (record?.state !== 'committed') {
         throw new HoldfastError('unavailable', 'The database has lost the commit.');
+      }
       await this.#locks.release(request, tx);
     });
   }
@@ -147,51 +151,52 @@ export class Participant {
   }
 
   /** Releases a transaction's locks at an operator's request, unless its coordinator disagrees. */
-  async release(id: string, { outcome, reason, skipHandler = false }: LockRelease): Promise<HeldLocks[]> {
+  async release(id: string, request: LockRelease): Promise<HeldLocks[]> {
     const held = await this.#locks.list(id);
     if (held.length === 0)
       throw new HoldfastError('not_found', `The transaction ${id} holds no locks here.`);
 
-    for (const { step } of held) {
-      const record = await this.#find(this.#plain, id, step);
-      const decisions = record && (await this.#query([record]).catch(() => undefined));
-      const known = record?.state === 'committed' ? 'commit' : decisions && (decisions[id] ?? 'abort');
-      if (known !== undefined && known !== outcome) {
-        throw new HoldfastError(
-          'aborted',
-          `The outcome of the transaction ${id} is ${known}, not ${outcome}.`,
-        );
-      }
-
-      const resolution = {
-        action: skipHandler ? 'skip' : outcome,
-        step,
-        reason,
-        atMs: this.#nowMs(),
-      } as const;
-      if (record !== undefined && !skipHandler) {
-        const response = await this.handle({ ...record, phase: outcome, mayRefuse: false });
-        if (response.type === 'failed')
-          throw new HoldfastError('aborted', `The ${outcome} has failed: ${response.error}`);
-      }
-
-      await this.#locks.write([], async (tx) => {
-        const latest = await this.#find(tx, id, step);
-        const state = outcome === 'commit' ? 'committed' : 'aborted';
-        // Without `wasApplied`, a repeated commit does not call `after`.
-        if (latest !== undefined)
-          await this.#store(tx, { ...latest, state, wasApplied: false, resolution });
-        await this.#locks.release({ id, step }, tx);
-      });
-
-      this.#context.log.warn({
-        status: 'locks released by an operator',
-        transaction: id,
-        outcome,
-        ...resolution,
-      });
-    }
+    for (const { step } of held) await this.#releaseStep(id, step, request);
     return held;
+  }
+
+  async #releaseStep(id: string, step: string, request: LockRelease): Promise<void> {
+    const { outcome, reason, skipHandler = false } = request;
+    const record = await this.#find(this.#plain, id, step);
+    const known = record && (await this.#knownOutcomeOf(record));
+    if (known !== undefined && known !== outcome) {
+      throw new HoldfastError(
+        'aborted',
+        `The outcome of the transaction ${id} is ${known}, not ${outcome}.`,
+      );
+    }
+
+    const action = skipHandler ? 'skip' : outcome;
+    const resolution: Resolution = { action, step, reason, atMs: this.#nowMs() };
+    if (record !== undefined && !skipHandler) {
+      const response = await this.handle({ ...record, phase: outcome, mayRefuse: false });
+      if (response.type === 'failed') {
+        throw new HoldfastError('aborted', `The ${outcome} has failed: ${response.error}`);
+      }
+    }
+
+    await this.#locks.write([], async (tx) => {
+      const latest = await this.#find(tx, id, step);
+      const state = outcome === 'commit' ? 'committed' : 'aborted';
+      // Without `wasApplied`, a repeated commit does not call `after`.
+      if (latest !== undefined) await this.#store(tx, { ...latest, state, wasApplied: false, resolution });
+      await this.#locks.release({ id, step }, tx);
+    });
+
+    const status = 'locks released by an operator';
+    this.#context.log.warn({ status, transaction: id, outcome, ...resolution });
+  }
+
+  /** Returns undefined if only the coordinator knows the outcome, and cannot be reached. */
+  async #knownOutcomeOf(record: Participation): Promise<InquiryResponse[string] | undefined> {
+    const decisions = await this.#query([record]).catch(() => undefined);
+    if (record.state === 'committed') return 'commit';
+    return decisions && (decisions[record.id] ?? 'abort');
   }
 
   /**
@@ -208,17 +213,22 @@ export class Participant {
       .orderBy('due')
       .limit(limits.batchLengthMax)
       .execute();
+
     const records = rows.map(({ data }): Participation => JSON.parse(data));
     const groups = Map.groupBy(records, ({ coordinator, log }) => `${coordinator} ${log}`);
+    const isPrepared = comparison === '=';
+
     const results = await Promise.allSettled(
       [...groups.values()].map(async (group) => {
         const inquired = this.#query(group);
         const left = await work(group, await inquired.catch(() => undefined));
-        const later = this.#plain.updateTable(this.#table).set({ due: this.#dueMs(comparison === '=') });
+
+        const later = this.#plain.updateTable(this.#table).set({ due: this.#dueMs(isPrepared) });
         if (left.length > 0) await later.where(unchanged(left)).execute();
         await inquired;
       }),
     );
+
     for (const result of results) if (result.status === 'rejected') throw result.reason;
     return rows.length === limits.batchLengthMax;
   }
@@ -244,10 +254,12 @@ export class Participant {
     const { coordinator, log, id, step, phase } = request;
     const known = await this.#find(tx, id, step);
     const reaction = participantActionFor(phase, known?.state);
+
     if (reaction.type === 'late') return 'late';
     if (reaction.type === 'repeat') return known as Participation;
     if (reaction.type === 'conflict')
       throw usageError(`Cannot ${phase} a step that is ${known?.state ?? 'unknown'}.`);
+
     const base = known ?? { coordinator, log, id, step, action: request.action };
     if (failure !== undefined) return this.#store(tx, { ...base, state: 'refused', failure });
     if (reaction.type === 'bar') return this.#store(tx, { ...base, state: reaction.state });
