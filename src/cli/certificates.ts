@@ -10,7 +10,10 @@ export const dayMs = 86_400_000;
 export const caLifetimeDays = 3_650;
 export const clusterCertificateHosts = [clusterServerName, 'localhost', '127.0.0.1', '::1'];
 
-/** Never replaces a CA: every certificate that it signed would stop being trusted. */
+/**
+ * Opens the certificate authority, or creates one. An existing CA is never replaced, because every
+ * certificate that it signed would stop being trusted.
+ */
 export function openCertificateAuthority(home: string): KeyPair {
   const certFile = join(home, 'ca.crt');
   const keyFile = join(home, 'ca.key');

@@ -9,7 +9,7 @@ import { displayPath } from './workspace.ts';
 export function loadEnvFile(configFile: string | undefined, folder: string): void {
   if (configFile === undefined) return;
   const file = join(dirname(configFile), '.env');
-  // A folder of that name is usually a Python virtual environment.
+  // A folder named `.env` is ignored. It is usually a Python virtual environment.
   if (!statSync(file, { throwIfNoEntry: false })?.isFile()) return;
   const warn = (text: string): void => void process.stderr.write(`${displayPath(file, folder)}: ${text}\n`);
   try {

@@ -53,7 +53,7 @@ export class ScenarioClient {
 
   async join(type: 'customer' | 'employee'): Promise<User> {
     const account = { username: crypto.randomUUID().slice(0, 8), password: 'correct horse battery' };
-    // 400: an earlier attempt has taken the name, and its response was lost.
+    // Status 400 means that an earlier attempt has taken the name, and its response was lost.
     await this.send(undefined, 'POST /authen/authen/signup', [201, 400], {
       ...account,
       first_name: 'A',

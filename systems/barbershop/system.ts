@@ -70,7 +70,7 @@ export default defineSystem({
     { prefix: '/booking', service: 'booking', auth: 'required' },
     { prefix: '/analytics', service: 'analytics', auth: 'required' },
     // Chat authorizes connections itself: it accepts the WebSocket first, so that the client receives the
-    // reason for a rejection. That is immediate, so a slow instance counts as hung.
+    // reason for a rejection. Accepting is immediate, so a slow instance counts as hung.
     {
       prefix: '/chat',
       path: '/chat/:identifier',

@@ -11,7 +11,7 @@ export default defineSystem({
   routes: [
     { prefix: '/echo-a', service: 'echo-a' },
     { prefix: '/echo-b', service: 'echo-b' },
-    // gRPC: the path is the procedure's name.
+    // A gRPC route, whose path is the procedure's name.
     { prefix: '/serviceA.ServiceA', keepPrefix: true, service: 'echo-a' },
   ],
   commands: [callCommand, delayCommand],

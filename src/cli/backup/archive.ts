@@ -124,7 +124,7 @@ export async function readArchive(file: FileHandle, read: BackupStoreReader): Pr
 
   next = (await reader.next()).value;
   if (next !== undefined) throw unsafe(next);
-  // gzip's own checksum and length follow the end of the tar file.
+  // Reads to the end, so that gzip verifies its checksum and length, which follow the tar data.
   for await (const _ of bytes);
   return manifest;
 }
@@ -166,7 +166,9 @@ function hashed(entry: ArchiveEntry, hash: Hash): ArchiveEntry {
   return { ...entry, body: body && passed(body) };
 }
 
-/** A read stream would close the file when it is destroyed, and both passes of a restore need it. */
+/**
+ * Reads a file in chunks. A read stream would close the file when destroyed, and a restore reads it twice.
+ */
 async function* chunksOf(file: FileHandle): AsyncIterable<Uint8Array> {
   for (let position = 0; ; ) {
     const { buffer, bytesRead } = await file.read({ buffer: Buffer.allocUnsafe(1 << 16), position });

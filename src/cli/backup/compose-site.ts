@@ -123,7 +123,8 @@ export class ComposeDataLocation implements ProjectDataLocation {
       pause: {
         folder: this.#compose.folder,
         stop: commands('stop'),
-        // `start` would also start dependencies, such as a former primary that must stay down.
+        // `up --no-deps` is used, because `start` would also start dependencies, such as a former primary
+        // that must stay down.
         start: commands('up', '-d', '--no-deps', '--no-recreate', '--no-build'),
       },
       entriesOf: (store) => this.#copy(store),
@@ -155,7 +156,10 @@ export class ComposeDataLocation implements ProjectDataLocation {
     return { hasData, replace: (read) => this.#replace(read) };
   }
 
-  /** Redis is cleared too, since a cache would hold newer data than the databases. */
+  /**
+   * Replaces the data of all volumes. Redis is cleared too, since a cache would hold newer data than the
+   * databases.
+   */
   async #replace(read: (reader: BackupStoreReader) => Promise<unknown>): Promise<string> {
     await this.#compose.run('down');
     await this.#run(secrets, `touch ${marker} && ${scripts.clearVolume}`);
@@ -167,7 +171,7 @@ export class ComposeDataLocation implements ProjectDataLocation {
       const script = store === postgres ? scripts.fillPostgres : scripts.fillVolume;
       const { stdin, stdout, done } = this.#compose.start(oneOff(store, script));
       stdout.resume();
-      // The container's error explains a broken pipe.
+      // If the pipe breaks, the container's own error is thrown instead, because it gives the cause.
       await pipeline(tarBytesOf(stored), stdin).finally(() => done);
     });
     await this.#run(secrets, `rm ${marker} && sync -f /data`);
@@ -194,7 +198,8 @@ export class ComposeDataLocation implements ProjectDataLocation {
       }
       stdout.resume();
     } catch (error) {
-      // The container's error explains output that is missing or ends early.
+      // If the output is missing or ends early, the container's own error is thrown instead, because it gives
+      // the cause.
       if (stdout.readableEnded) await done;
       stdout.destroy();
       throw error;
@@ -202,7 +207,10 @@ export class ComposeDataLocation implements ProjectDataLocation {
     await done;
   }
 
-  /** Compose builds a missing image here, and prints that to standard output. */
+  /**
+   * Lists the files in the secrets volume. Other lines are dropped, because Compose may print an image build
+   * here.
+   */
   async #secretFiles(): Promise<string[]> {
     const output = await this.#run(secrets, 'find /data -mindepth 1 -maxdepth 1');
     return output.split('\n').filter((line) => line.startsWith('/data/'));

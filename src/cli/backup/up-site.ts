@@ -154,7 +154,7 @@ export class UpDataLocation implements ProjectDataLocation {
     };
   }
 
-  /** The old data goes only when all of the new data is on the disk. */
+  /** Replaces the data. The old data is deleted only once all of the new data is on the disk. */
   async #replace(read: (reader: BackupStoreReader) => Promise<unknown>): Promise<void> {
     const stagedOf = (store: string): string => join(this.#folder, store, staging);
     const remove = (path: string): void => rmSync(path, { recursive: true, force: true });
@@ -217,7 +217,7 @@ export class UpDataLocation implements ProjectDataLocation {
       throw new HoldfastError('failed_precondition', `${text} Wait for it, or stop it.`);
     }
     process.once('exit', () => releaseFolder(this.#folder, record.id));
-    // The services of a killed `up` may still be writing.
+    // Waits for the services of a killed `up` to exit, because they may still be writing.
     if (claim.replaced?.port !== undefined) await setTimeout(limits.orphansWaitMaxMs);
     return undefined;
   }

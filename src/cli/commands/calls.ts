@@ -38,7 +38,8 @@ async function noCallersError(
 ): Promise<Error> {
   const services = processes.map((row) => row.service);
   const isKnown = services.includes(service);
-  // An instance that was started manually is not in the process list of `up`.
+  // The registry is queried too, because an instance that was started manually is not in the process list of
+  // `up`.
   const places = isKnown ? '' : (await listRegistrations(service, processes, key)).join(', ');
   const hint = suggestName(service, services);
   if (silent > 0) {

@@ -40,7 +40,7 @@ export const run: RunCommand = async ({ args, options, folder, dataFolder, out }
       const all = [...new Set([...clusterCertificateHosts, ...identity, ...kept])];
       const { cert, key } = issueCertificate({ commonName, hosts: all, notAfter, issuer });
       mkdirSync(file(''), { recursive: true });
-      // An existing bundle may trust a second CA during a rotation.
+      // An existing bundle is appended to, because it may trust a second CA during a rotation.
       const trusted = existsSync(file('ca.crt')) ? readFileSync(file('ca.crt'), 'utf8') : '';
       if (!trusted.includes(issuer.cert)) replaceFile(file('ca.crt'), trusted + issuer.cert);
       replaceFile(file('tls.key'), key, 0o600);

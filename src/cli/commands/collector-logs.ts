@@ -88,7 +88,10 @@ export async function showCollectorLogs(
   }
 }
 
-/** A filter by service also matches instances that start later. */
+/**
+ * Builds the collector's filter. It filters by service where possible, which also matches instances that
+ * start later.
+ */
 function filterOf(names: readonly string[], senders: readonly Sender[]): object {
   if (names.length === 0) return {};
   if (names.every((name) => senders.some(({ service }) => service === name)))

@@ -37,5 +37,5 @@ export function saveTypes(
   return true;
 }
 
-/** A formatter may change white space, quotes and semicolons without making the file stale. */
+/** Removes white space, quotes and semicolons, which a formatter may change without making the file stale. */
 const withoutLayout = (source: string): string => source.replaceAll(/[\s'";]/g, '');

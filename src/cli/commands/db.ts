@@ -42,7 +42,9 @@ export const run: RunCommand = async (invocation) => {
   return showDatabases(chosen, query, invocation);
 };
 
-/** Nothing listens, but a service may check that the addresses in its environment are valid. */
+/**
+ * Fills in placeholder ports. Nothing listens on them, but a service may check that its addresses are valid.
+ */
 export const withValidPorts = (specs: readonly ProcessSpec[]): ProcessSpec[] =>
   specs.map((spec, index) => ({ ...spec, port: spec.port || index + 1 }));
 

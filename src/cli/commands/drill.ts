@@ -82,7 +82,10 @@ async function withScenario(topology: Topology, { options, folder }: Invocation)
   return { ...topology, systems };
 }
 
-/** The image has the project's files at the same paths from its working folder. */
+/**
+ * Returns `--scenario` with a path relative to the project, which is also valid in the image's working
+ * folder.
+ */
 function scenarioInImage({ options, folder }: Invocation, home: string): string[] {
   if (options.scenario === undefined) return [];
   return ['--scenario', relative(home, resolve(folder, options.scenario)).replaceAll(sep, '/')];

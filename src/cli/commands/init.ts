@@ -61,7 +61,9 @@ function write(target: string, files: ProjectFiles): void {
   }
 }
 
-/** An existing package.json is left alone, so the next steps list what to add to it. */
+/**
+ * Returns the next steps to print. An existing package.json is left alone, so they list what to add to it.
+ */
 function nextSteps(
   wanted: ProjectPackageJson,
   existing: Partial<ProjectPackageJson> | undefined,

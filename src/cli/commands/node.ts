@@ -9,7 +9,7 @@ export const run: RunCommand = async ({ args, environment }) => {
     stdio: 'inherit',
     env: environment,
   });
-  // The terminal sends Ctrl-C to the child itself.
+  // SIGINT is not forwarded, because the terminal sends Ctrl-C to the child too.
   process.on('SIGINT', () => {});
   for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));
   const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];

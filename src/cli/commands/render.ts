@@ -128,7 +128,10 @@ function ingressOf({ ingress, route = '', host, proxies }: Invocation['options']
   };
 }
 
-/** Only a service's own code knows whether it has a database, so each candidate service is queried. */
+/**
+ * Returns the services that would use SQLite. Only a service's own code knows whether it has a database, so
+ * each candidate is queried.
+ */
 async function onSqlite(project: Project, { environment, err }: Invocation): Promise<string[]> {
   const { topology, dataFolder } = project;
   const doubtful = possibleSqliteUsers(topology).map(({ instance }) => instance);

@@ -34,7 +34,8 @@ async function become(spec: ProcessSpec, env: NodeJS.ProcessEnv): Promise<number
   const args = nodeArguments(spec);
   const isPosix = process.platform !== 'win32';
   flushCompileCache();
-  // Replacing this process frees its memory. The runner of a command has to lead a process group instead.
+  // `execve` replaces this process, which frees its memory. A `command` service is spawned instead, because
+  // its runner must lead a process group.
   if (isPosix && spec.program?.command === undefined) {
     process.execve?.(process.execPath, [process.execPath, ...args], env);
   }

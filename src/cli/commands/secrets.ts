@@ -60,7 +60,10 @@ export const run: RunCommand = async ({ args: [action], environment, out }) => {
   }
 };
 
-/** Files are readable by every user, because the images that mount a folder have different users. */
+/**
+ * Copies secrets into a folder. The files are readable by every user, because the images that mount it run as
+ * different users.
+ */
 function share(home: string, folder: string, names: readonly string[]): void {
   const kept = new Set(names);
   for (const name of names) {

@@ -75,7 +75,7 @@ export async function listStatuses<Status>(
   return hasFailed ? exitCodes.failed : exitCodes.fine;
 }
 
-/** A service without the path responds 404, which another program may send in any format. */
+/** Whether the error comes from a 404 for a missing path, which another program may send in any format. */
 export const isNoSuchPath = (error: unknown): boolean =>
   error instanceof HoldfastError
     ? ['not_found', 'unknown'].includes(error.code)

@@ -108,7 +108,7 @@ function tasksOf(
       system: system.scenario && system.name,
     });
   if (given === undefined) {
-    // A system without a scenario may not be written for simulation, so it has to be named.
+    // A system without a scenario may not support simulation, so it runs only if the user names it.
     const able = topology.systems.filter((system) =>
       system.scenario ? !options.generated || system.apis : system.apis && isApp(system),
     );

@@ -38,7 +38,7 @@ export class DockerCompose {
     child.stderr.on('data', (chunk) => {
       errors = (errors + chunk).slice(-limits.quotedErrorLengthMax);
     });
-    // The exit code says why the command stopped reading.
+    // A write error is ignored, because the exit code says why the command stopped reading.
     child.stdin.on('error', () => {});
     const done = new Promise<void>((resolve, reject) => {
       child.once('error', ({ message }) => {
@@ -51,7 +51,7 @@ export class DockerCompose {
         reject(new HoldfastError('unavailable', `docker compose ${args[0]} failed: ${why}`));
       });
     });
-    // A caller awaits it only after the streams.
+    // Avoids an unhandled rejection, because callers await `done` only after the streams.
     done.catch(() => {});
     return { stdin: child.stdin, stdout: child.stdout, done };
   }

@@ -101,7 +101,7 @@ const machines: readonly Drill[] = [
       const victims = await target.victims();
       const loss = target.between(victims, { drop: true });
       target.say(`flapping links: ${listed(victims)}`);
-      // Loss comes in bursts (Gilbert, 1960).
+      // The links flap, because real packet loss comes in bursts (Gilbert, 1960).
       const endMs = performance.now() + limits.brokenMs;
       while (performance.now() < endMs) {
         await target.impose(loss);

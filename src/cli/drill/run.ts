@@ -110,7 +110,7 @@ class RunningDrill {
     try {
       const judged = await this.#judge(clients);
       const left = await this.#cleanUp(clients);
-      // This comes last, because operations in flight may still fail.
+      // Errors are checked last, because operations in flight may still fail until then.
       return [...problems, ...this.#errorCheck(), ...judged, ...left];
     } finally {
       clearInterval(heartbeat);
@@ -144,7 +144,7 @@ class RunningDrill {
       ...context,
       record: (operation) => this.#stats.record(operation, performance.now()),
     });
-    // The drill may be stopped while the clients are cleaning up.
+    // `stop` and `cleanUp` run only once, because the drill may be stopped while they are in progress.
     return {
       stop: once(() => clients.stop()),
       check: () => clients.check(),
@@ -183,7 +183,7 @@ class RunningDrill {
     return problems.length === 0 ? [] : [{ name: 'recovery', counterExample: problems }];
   }
 
-  /** If some instance could serve at all times, a fault must show as latency and not as an error. */
+  /** Fails the drill if clients saw errors although some instance could serve at all times. */
   #errorCheck(): readonly Check[] {
     if (!this.#options.drill.isSpared) return [];
     const { errors, firstErrors } = this.#stats;

@@ -53,7 +53,10 @@ export function packageJsonFor(
   };
 }
 
-/** The gateway serves the page under the example's name, and allows no inlined assets. */
+/**
+ * Returns the Vite command that builds a page. The gateway serves it under the example's name, and its policy
+ * forbids inlined assets.
+ */
 function buildCommand(page: string): string {
   const options = `--base=/${page.split('/')[1]}/ --assetsInlineLimit=0`;
   return `holdfast node node_modules/vite/bin/vite.js build ${page} ${options}`;

@@ -15,7 +15,8 @@ export function addHoldfastDependency(files: ProjectFiles): string {
   if (!packageFolder.includes(`${sep}node_modules${sep}`)) return `file:${resolve(packageFolder)}`;
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-init-'));
   try {
-    // tar would store pnpm's hard links as links, which npm does not unpack.
+    // The files are copied first, because tar would store pnpm's hard links as links, which npm does not
+    // unpack.
     const filter = (path: string): boolean => path !== join(packageFolder, 'node_modules');
     cpSync(packageFolder, join(folder, 'package'), { recursive: true, dereference: true, filter });
     execFileSync('tar', ['-czf', 'package.tgz', 'package'], { cwd: folder });

@@ -20,7 +20,8 @@ export function imageFiles(home: string): Map<string, string> {
       ['.dockerignore', ignored],
     ]);
   }
-  // The root's own .dockerignore belongs to the workspace's other images.
+  // The ignore file is named after this Dockerfile, because the root's .dockerignore belongs to the
+  // workspace's other images.
   return new Map([
     [
       'Dockerfile',
@@ -92,7 +93,10 @@ function outsideDependencies(folder: string, context: string): string[] {
   });
 }
 
-/** Services read their tsconfig when they start, and the image has no dev dependencies. */
+/**
+ * Returns the tsconfig's base packages that the image would lack. Services read their tsconfig at start, and
+ * the image has no dev dependencies.
+ */
 function prunedTsconfigBases(folder: string): string[] {
   const file = join(folder, 'tsconfig.json');
   const bases = /"extends"\s*:\s*("[^"]*"|\[[^\]]*\])/.exec(

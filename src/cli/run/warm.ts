@@ -51,6 +51,6 @@ export async function warmCompileCache(topology: Topology, workingFolder: string
   }
   await Promise.all(stops.map((stop) => stop()));
   rmSync(dataFolder, { recursive: true, force: true });
-  // No process has loaded these, since there is no PostgreSQL or Redis here.
+  // The drivers are loaded here to cache them, since no service has loaded them without PostgreSQL or Redis.
   await Promise.all([import('pg'), import('redis')]);
 }

@@ -90,7 +90,8 @@ export class WorkerPool {
     const worker = fork(new URL('./main.ts', import.meta.url), { cwd: task.folder });
     const send = (message: unknown): void => void worker.send(message as never, () => {});
     const stop = (): void => send(stopMessage);
-    // After a second Ctrl-C, a worker may be in an endless loop of the user's code.
+    // Workers are killed on exit, because after a second Ctrl-C one may still be in an endless loop of the
+    // user's code.
     const kill = (): void => void worker.kill('SIGKILL');
     process.once('exit', kill);
     let order: WorkerInstruction = null;

@@ -58,7 +58,7 @@ export function systemConfigText(
 ): string {
   const all = [names].flat();
   const urls = all.map((name) => new URL(`../../../systems/${name}/system.ts`, import.meta.url).href);
-  // This service has one instance unless the topology sets more.
+  // echo-a gets two instances here, because its default is one.
   const more = all.includes('echo') ? "'echo-a': { port: 0, instances: 2 }" : '';
   return `
     import { defineConfig } from '${topology}';

@@ -305,7 +305,8 @@ export class TopologyRun {
     const { specs } = this.#development;
     const { topology, dataFolder, engines } = this.#options;
     return runDemos(topology.systems, {
-      // The engines start empty, regardless of earlier runs without them.
+      // The engines have their own demo markers, because they start empty regardless of earlier runs without
+      // them.
       dataFolder: engines ? enginesFolder(dataFolder) : dataFolder,
       clusterKey: this.#settings.clusterKey,
       addressOf(service) {
@@ -336,7 +337,7 @@ export class TopologyRun {
       this.#stop(signal === 'SIGHUP' ? 'The terminal is gone: stopping.' : 'Stopping (SIGTERM).');
       return;
     }
-    // The terminal has shown ^C in the middle of a line.
+    // Starts a new line after the ^C that the terminal has echoed.
     if (out.terminal) out.line();
     const roles = new Set(this.#fleet.members.map(({ spec }) => spec.role));
     const parts = stopOrder
@@ -378,7 +379,8 @@ export class TopologyRun {
 /** Throws `failed_precondition` for an action that would not have its usual effect on an engine. */
 function checkEngineAction({ role, service, instance }: ProcessSpec, action: ProcessAction): void {
   if (role !== 'engine') return;
-  // SIGSTOP would freeze Patroni only: every PostgreSQL process leads a process group of its own.
+  // PostgreSQL cannot be paused: SIGSTOP would freeze only Patroni, because each PostgreSQL process leads its
+  // own group.
   if (action === 'eject' || action === 'restore' || (action === 'pause' && service === 'postgres'))
     throw commandError(`${action} does not work on ${instance}: use stop or kill.`);
 }

@@ -53,8 +53,8 @@ export interface ConnectionHandlers {
   /** Called when the write queue has emptied after `write` returned false. Writing may continue. */
   drained?(): void;
   /**
-   * The other side will write no more: it called `end`, or its process is gone. So a protocol must mark its
-   * own end. This side may still write.
+   * Called when the peer will write no more, because it called `end` or its process is gone. The two cases
+   * look the same, so a protocol needs its own end marker. This side may still write.
    */
   ended?(): void;
   /**

@@ -3,10 +3,13 @@ import { setImmediate } from 'node:timers';
 import { describeError } from '../std/index.ts';
 import { MemorySocket, type MemorySocketOptions } from './memory-socket.ts';
 
-/** No resolver knows these names (RFC 6761, 6.4), so a client that bypasses `dial` reaches nothing. */
+/**
+ * The suffix of local host names. No DNS resolver knows it (RFC 6761, 6.4), so a client that bypasses `dial`
+ * reaches nothing.
+ */
 const suffix = '.local.invalid';
 
-/** Above the ports that `fetch` refuses. */
+/** The first local port number. It is above all the ports that `fetch` refuses to connect to. */
 const firstPort = 20_000;
 
 /** Takes the accepted end of a connection to `name`. It throws or rejects to refuse the connection. */

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { OnReadOpts, Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-// The globals would be replaced by the fake timers of a user's test.
+// The timer functions are imported, because fake timers in a user's test replace the global ones.
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { must } from '../std/index.ts';
 

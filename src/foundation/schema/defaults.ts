@@ -56,7 +56,10 @@ function defaultOf(schema: SchemaNode): unknown {
   return value === undefined ? undefined : toJson(value).json;
 }
 
-/** A schema that merely coerces would turn an absent field into "undefined". */
+/**
+ * Whether the schema declares a default. Validating `undefined` cannot tell, because a coercing schema would
+ * turn it into "undefined".
+ */
 function hasDefault(schema: SchemaNode | undefined): boolean {
   if (schema === undefined) return false;
 

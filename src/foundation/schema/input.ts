@@ -20,7 +20,7 @@ export async function encodeInput<T>(schema: Schema<unknown, T>, given: unknown)
   const { value } = checked;
 
   const problemsWith = async (json: unknown): Promise<readonly FieldProblem[] | undefined> => {
-    // A transform may throw when it is given its own output.
+    // The round trip may throw, because a transform can fail on its own output.
     const back = await validateJson(schema, json).catch(() => ({ problems: [problemAt([], changed)] }));
     if (back.problems !== undefined) return back.problems;
     const path = differenceOf(value ?? null, back.value ?? null, false);

@@ -56,7 +56,7 @@ function fieldsOf(node: SchemaNode): [string, SchemaNode][] {
   try {
     return Object.entries(node.shape ?? node.entries ?? {});
   } catch {
-    // A getter refers to a schema that is declared later.
+    // A getter throws if it refers to a schema that is declared later.
     return [];
   }
 }

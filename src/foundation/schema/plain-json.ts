@@ -7,12 +7,12 @@ export function toJsonQuickly(value: unknown): JsonConversion {
     const json = plainCopy(value, 0);
     if (json !== undefined) return { json, problems: [] };
   } catch {
-    // `toJson` names the field whose getter throws.
+    // A getter has thrown. `toJson` below reports which field it was.
   }
   return toJson(value);
 }
 
-/** Returns undefined at anything that may be a problem. */
+/** Copies plain data. Returns undefined for anything that needs the full checks of `toJson`. */
 function plainCopy(value: unknown, depth: number): unknown {
   if (typeof value === 'string' || typeof value === 'boolean' || value === null) return value;
   if (!isObject(value)) return Number.isFinite(value) ? (value as number) + 0 : undefined;

@@ -6,7 +6,7 @@ export class MalformedBytes extends Error {
 /** A writer's results are allocated in slabs of this size, unless they would fill a large part of one. */
 const slabBytes = 64 * 1024;
 const ownSlabBytesMin = slabBytes / 8;
-/** A browser loads this folder too, and has no Buffer. */
+/** An empty Buffer, or undefined in a browser, which loads this folder too but has no Buffer. */
 const emptyBuffer = /* @__PURE__ */ (() =>
   typeof Buffer === 'undefined' ? undefined : Buffer.alloc(0))() as Buffer;
 
@@ -77,7 +77,7 @@ export class ByteWriter {
     this.#length = 0;
     if (length >= ownSlabBytesMin) return Buffer.copyBytesFrom(this.#bytes, 0, length);
     if (this.#slab.length - this.#slabEnd < length) {
-      // An allocation for each record would cost more than the rest of writing it.
+      // Results are cut from a shared slab, because an allocation per record would cost more than writing it.
       this.#slab = Buffer.allocUnsafeSlow(slabBytes);
       this.#slabEnd = 0;
     }

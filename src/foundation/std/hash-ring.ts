@@ -75,7 +75,9 @@ function pointsOf(name: string, weight: number): Point[] {
   return Array.from({ length: count }, (_, index) => ({ hash: hash32(`${name}#${index}`), name }));
 }
 
-/** The order of equal points must not depend on the order in which members were added. */
+/**
+ * Orders points by hash and then by name, so that the order in which members were added makes no difference.
+ */
 const inOrder = (one: Point, two: Point): number =>
   one.hash - two.hash || (one.name < two.name ? -1 : one.name > two.name ? 1 : 0);
 

@@ -1,5 +1,5 @@
 import { fstatSync, type Stats, write as writeFile, writeSync } from 'node:fs';
-// The global would be replaced by the fake timers of a user's test.
+// The timer functions are imported, because fake timers in a user's test replace the global ones.
 import { clearTimeout, setTimeout } from 'node:timers';
 import { limits } from './limits.ts';
 
@@ -126,7 +126,7 @@ export class FileDestination implements LogDestination {
       this.#sending = undefined;
     }
     if (this.#gone || writeUntil(this.#fd, rest, exitDeadlineMs)) return;
-    // A line of a later exit listener must not follow a partial one.
+    // Stops writing during exit, so that a later exit listener's line is not appended to a partial one.
     this.#gone = exitDeadlineMs !== undefined;
   }
 

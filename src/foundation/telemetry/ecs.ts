@@ -40,7 +40,8 @@ export function ecsLines(
       'error.message': error,
       'error.stack_trace': stack,
       labels: Object.fromEntries(
-        // In Elasticsearch a dot would create a nested object, and a number a different field type.
+        // Dots are replaced and values become strings: in Elasticsearch a dot would create a nested object,
+        // and a number a different field type.
         Object.entries(others).map(([name, value]) => [name.replaceAll('.', '_'), String(value)]),
       ),
     };

@@ -13,7 +13,7 @@ export interface TelemetryEnvironment {
   readonly isDisabled: boolean;
   /** `OTEL_SERVICE_NAME` and `OTEL_RESOURCE_ATTRIBUTES`. */
   readonly resource: Attributes;
-  /** Undefined: nothing is exported. */
+  /** The export settings, or undefined if nothing is exported. */
   readonly exporting: ExportSettings | undefined;
   readonly sampling: SamplerSettings;
   /** What was wrong and is left out, one sentence each: telemetry never keeps a service from starting. */

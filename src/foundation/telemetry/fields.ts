@@ -51,7 +51,8 @@ export function sanitizeLogFields(fields: LogFields): LogFields {
 
 /** Adds the stack of the field `error`, with those of its causes, unless the line has one. */
 export function withStack(fields: LogFields): LogFields {
-  // An outage or an overload is expected, and would repeat the same stack for every request.
+  // A retryable error gets no stack, because an outage or an overload would repeat the same one for every
+  // request.
   if (fields.error instanceof HoldfastError && fields.error.retryable) return fields;
   return fields.error === undefined || 'stack' in fields
     ? fields
@@ -90,7 +91,8 @@ interface Budget {
 }
 
 function shownObject(name: string, value: object, budget: Budget): unknown {
-  // Some SDKs throw plain objects, which may hold a whole request with its credentials.
+  // A thrown plain object is reduced to its message, because those of some SDKs hold a whole request with its
+  // credentials.
   const isThrown = name === 'error' && typeof (value as Partial<Error>).message === 'string';
   if (value instanceof Error || isThrown) return shownText(name, describeError(value));
   if (value instanceof URL) return shownText('url', value.href);

@@ -3,7 +3,8 @@ import { dial } from './dial.ts';
 
 /** Returns a keep-alive agent for `node:http` whose connections are made by `dial`. */
 export function clusterHttpAgent(maxSockets = Number.POSITIVE_INFINITY): Agent {
-  // An import would evaluate every export, and so load Node's own WebSocket and fetch client.
+  // node:http is not imported, because that evaluates every export and so loads Node's WebSocket and fetch
+  // client.
   const { Agent } = process.getBuiltinModule('node:http');
   return Object.assign(new Agent({ keepAlive: true, maxSockets, timeout: connectionIdleMs }), {
     createConnection: ({ host, port }: ClientRequestArgs) =>

@@ -31,7 +31,8 @@ export function dial({ host, port, isHttps }: DialTarget, options: DialOptions =
   const identity = cluster ? asMember(cluster) : { servername: isIP(host) === 0 ? host : '' };
   const socket = nodeTls().connect({ host, port, ...options, ...identity, rejectUnauthorized: true });
   socket.setNoDelay(true).setKeepAlive(options.keepAlive === true);
-  // Node discards the certificate with the connection, before it reports the error.
+  // The peer's certificate is saved for the error message, because Node discards it before it reports the
+  // error.
   let presented: Buffer | undefined;
   socket.prependOnceListener('secure', () => {
     presented = socket.getPeerCertificate().raw;
@@ -51,7 +52,7 @@ function asMember({ files, name, identity }: ClusterTls): ConnectionOptions {
   return {
     secureContext: files.current.context,
     servername: clusterServerName,
-    // Addresses change, so they are not part of a member's identity.
+    // The host name is not checked, because the addresses of cluster members change.
     checkServerIdentity(_host, certificate) {
       if (
         identity !== undefined &&

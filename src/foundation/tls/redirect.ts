@@ -23,7 +23,8 @@ export function secureConnectionsTo(select: (peer: DialTarget) => boolean): void
     return rest[0] === undefined ? socket : socket.once('connect', rest[0]);
   };
   Object.assign(net, { connect, createConnection: connect });
-  // Some versions of node:http keep their own reference to the original.
+  // The Agent is patched too, because some versions of node:http keep their own reference to the original
+  // function.
   process.getBuiltinModule('node:http').Agent.prototype.createConnection = (options) =>
     connect({ ...options, path: options.socketPath } as NetConnectOpts);
 }

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { threadId } from 'node:worker_threads';
 
-// One entry for each source file, beside Node's cache of compiled code. A cache that cannot be read or
-// written, as in a container with a read-only disk, only costs time.
+// The disk cache of compiled TypeScript. It has one entry per source file, and lies beside Node's compile
+// cache. A cache that cannot be read or written, as in a container with a read-only disk, only costs time.
 
 /** Increase this whenever the format of a cache entry changes. */
 const formatVersion = 4;

@@ -69,7 +69,8 @@ function resolveFrom(parent: string, specifier: string, askNode: () => Resolved)
   try {
     return askNode();
   } catch (error) {
-    // The URL is where a package's `exports` or `imports` led.
+    // If the error has a `url`, that is the missing file which a package's `exports` or `imports` resolved
+    // to.
     const { code = '', url } = error as { code?: string; url?: string };
     const isInstalledScript = !isSource(parent) && /[\\/]node_modules[\\/]/.test(parent);
     if (isInstalledScript || !notFoundCodes.includes(code)) throw error;
@@ -103,7 +104,7 @@ const loadModule: LoadHookSync = (url, context, next) => {
   }
   if (!isSource(file)) return next(url, context);
 
-  // With a format, Node does not parse the file to find one.
+  // Passing a format saves Node from parsing the file to detect one.
   const format = context.format?.endsWith('-typescript') ? context.format : 'module-typescript';
   const loaded = next(url, { ...context, format });
   const isCompiledByAnotherLoader = loaded.format !== format;

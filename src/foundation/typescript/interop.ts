@@ -71,7 +71,8 @@ export function commonJsFacadeUrl(
   );
   if (doubtful.length === 0) return undefined;
 
-  // A name that the code does not read may be a type, and a member of a namespace may be absent.
+  // `~` marks a name that may be missing: one that the code never reads may be a type, and a namespace member
+  // may be absent.
   const names = new Map(doubtful.map(({ imported, use }) => [imported, use === 'value' ? '' : '~']));
   return url + facadeQuery + [...names].map((entry) => entry.join('')).join();
 }

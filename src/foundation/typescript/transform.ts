@@ -14,7 +14,8 @@ export function transformOptionsOf(file: string): object {
       : { runtime: 'automatic', importSource: options.jsxImportSource };
 
   return {
-    // A shorter path would be resolved against the file's own folder.
+    // The full URL is used, because a relative path in the source map would be resolved against the file's
+    // own folder.
     sourceFileName: pathToFileURL(file).href,
     filename: file,
     swcrc: false,

@@ -28,7 +28,7 @@ export function compilerOptionsOf(file: string): CompilerOptions {
   return tsconfig === undefined ? {} : projectOf(file, tsconfig).options;
 }
 
-/** Whether a field without a value is only a type, as before ES2022. Models of ORMs rely on that. */
+/** Whether a class field without an initializer is only a type, as before ES2022. ORM models rely on that. */
 export function assignsClassFields(file: string): boolean {
   const oldTarget = /\bes(3|5|6|201\d|202[01])\b/i;
   const tsconfig = nearestTsconfig(dirname(file));
@@ -84,7 +84,10 @@ function readProject(path: string): Project {
   return project;
 }
 
-/** A base such as `@tsconfig/node24` is a dev dependency, which an installation for production lacks. */
+/**
+ * Parses a tsconfig, and ignores it if that fails. A base such as `@tsconfig/node24` is a dev dependency,
+ * which a production installation lacks.
+ */
 function parse(library: typeof GetTsconfig, path: string): GetTsconfig.TsConfigJsonResolved {
   try {
     return library.parseTsconfig(path);

@@ -52,7 +52,8 @@ function clauseOf(code: string, [start, end]: SourceRange): SourceRange {
 
 function blank(code: string, [start, end]: SourceRange): string {
   const text = code.slice(start, end);
-  // The previous statement may end without a semicolon, and the next may begin with a bracket.
+  // A removed statement leaves a semicolon, because the previous one may lack its own and the next may begin
+  // with a bracket.
   const first = /^(import|export)\b/.test(text) ? ';' : ' ';
   return code.slice(0, start) + first + text.slice(1).replace(/[^\r\n]/g, ' ') + code.slice(end);
 }

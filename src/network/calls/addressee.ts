@@ -32,7 +32,8 @@ export function isForAnother(name: string, addressee: unknown, authority: string
   if (typeof addressee !== 'string') return false;
   const [service, address] = addressee.split('@');
   if (service === encodeURIComponent(name)) return false;
-  // A proxy may have copied the header from a request to itself, which then names another address.
+  // The header applies only if it names this address, because a proxy may have copied it from its own
+  // incoming request.
   return address === authority || address === `${authority}:80`;
 }
 

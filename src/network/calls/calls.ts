@@ -195,7 +195,8 @@ class ProcessCalls implements Calls, TransportCaller {
     const onInstances = (instances: readonly Instance[]): void => this.#retain(service, instances);
     const onReplaced = (target: Target): void =>
       notifyAttemptReplaced(this.#pools, target, links?.clusterKey);
-    // A watch serves many requests, so it must not inherit the context of the first.
+    // The driver's discovery watch serves many requests, so it must not inherit the async context of the
+    // first.
     const made = this.#outside(
       () =>
         new UpstreamDriver({

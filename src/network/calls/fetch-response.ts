@@ -21,7 +21,7 @@ export function toFetchResponse(
 ): Response {
   const { status, statusText, headers } = fetched;
   const body = bodyOf(fetched, request, bytesMax);
-  // The constructor refuses some statuses that HTTP allows.
+  // The Response constructor refuses statuses above 599, so the real one is set afterwards.
   const response = new Response(body, { status: Math.min(status, 599), headers: pairs(headers) });
   const href = url.origin + url.pathname + url.search;
   return described(response, { status, statusText, url: href, redirected, type: 'basic' });

@@ -102,9 +102,10 @@ function headersOf({ headers }: Request): Record<string, string> {
 /** Undefined where the redirect leaves the service: a call goes only to the service that it names. */
 function redirectTarget({ headers, instance }: RawFetchResponse, from: URL): URL | undefined {
   if (typeof headers.location !== 'string') return undefined;
-  // Header values are read as Latin-1, and servers write UTF-8 into this one.
+  // Location is decoded again as UTF-8, which servers write, because header values are read as Latin-1.
   const to = URL.parse(Buffer.from(headers.location, 'latin1').toString(), from.href);
-  // A service that builds the URL from its Host header names the instance.
+  // The instance's own origin is accepted too, because a service that builds the URL from its Host header
+  // names that.
   const isOwn =
     to?.origin === from.origin ||
     to?.origin === URL.parse(`${instance.isHttps ? 'https' : 'http'}://${authorityOf(instance)}`)?.origin;

@@ -138,7 +138,8 @@ export class GrpcConnection implements CallConnection {
   }
 
   unsent(stream: http2.ClientHttp2Stream, wasQueued: boolean, cause?: Error): Error | undefined {
-    // Node ends a stream that was still pending with an error whose cause is the connection's.
+    // If connecting failed, Node ends each pending stream with an error whose `cause` is the connection's
+    // error.
     if (!this.#connected)
       return this.#failure ?? (cause?.cause as Error) ?? cause ?? new Error('it was closed');
     if (stream.rstCode === http2.constants.NGHTTP2_REFUSED_STREAM)

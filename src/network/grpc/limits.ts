@@ -19,7 +19,10 @@ export const limits = {
    */
   streamResetBurst: 4_096,
   streamResetsPerS: 4_096,
-  /** What Node may hold for one connection, in MB; beyond it streams are reset. 1,000 calls of 1 MB fit. */
+  /**
+   * The memory that Node may use for one connection, in MB. Beyond it streams are reset. 1,000 calls of 1 MB
+   * fit.
+   */
   sessionMemoryMb: 1_024,
   /**
    * The size limit for all headers of one request. It leaves room for a large bearer token and the identity

@@ -41,7 +41,7 @@ async function* messagesOf<I extends DescMessage>(call: ServerCall, desc: I): As
   reader.encoding = call.headers['grpc-encoding'];
   const isCompressed = isCompression(reader.encoding);
   try {
-    // A handler that has read enough may still respond.
+    // The stream stays open if the handler stops reading early, because the handler may still respond.
     for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
       const step = isCompressed ? limits.compressedBytesPerTurn : chunk.length;
       for (let at = 0; at < chunk.length; at += step) {

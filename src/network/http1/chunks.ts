@@ -86,7 +86,7 @@ export class ChunkReader {
   #takeDigit(byte: number): Problem | undefined {
     const digit = hexDigits[byte] as number;
     if (digit < 16) {
-      // More digits would not fit in a number, and leading zeros have no use.
+      // The digits are limited so that the size fits in a number. No sender needs that many leading zeros.
       if (++this.#digits > 12) return badRequestProblem('A chunk has a size with too many digits.');
       this.#size = this.#size * 16 + digit;
       return undefined;

@@ -75,7 +75,8 @@ export class ResponseReader {
     const isBodiless = isNeverWithBody || method === 'HEAD' || this.status === 304;
     this.bodyLength = isBodiless ? 0 : hasCoding ? chunked : (length ?? untilClose);
 
-    // A server that declares a body where none is allowed may send it, which would corrupt the next response.
+    // The connection is not reused if the server declares a body where none is allowed: sending it would
+    // corrupt the next response.
     const isDoubtful = isNeverWithBody && (hasCoding || (length ?? 0) > 0);
     this.isKeptAlive =
       isPersistentConnection(options, isHttp10) && this.bodyLength !== untilClose && !isDoubtful;

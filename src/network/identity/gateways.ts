@@ -113,7 +113,8 @@ export class Gateways {
     const isGateway = this.#hosts.has(peer) || localPeerOf(socket)?.caller === 'gateway';
     const forwarded = isGateway ? [headers['x-forwarded-for']].flat().join() : '';
     const hops = forwarded.split(',').map((address) => address.trim());
-    // The last hop is the gateway's peer, which is a trusted proxy if others precede it.
+    // The last hop is the gateway's peer. If others precede it, it is a trusted proxy, and the client is the
+    // hop before it.
     return addressKey(hops.at(-2) || hops.at(-1) || peer);
   }
 
@@ -133,7 +134,8 @@ export class Gateways {
       const replaced = this.#keys
         .get(address)
         ?.keys.filter(({ kid }) => keys.every((key) => key.kid !== kid));
-      // The previous gateway on this port may still have requests in flight.
+      // Replaced keys stay valid briefly, because the previous gateway on this port may still have requests
+      // in flight.
       const leftAtMs = this.#context.host.clock.nowMs();
       for (const key of replaced ?? []) this.#keys.set(`${address} ${key.kid}`, { keys: [key], leftAtMs });
       this.#keys.set(address, { keys });
@@ -143,7 +145,10 @@ export class Gateways {
   }
 }
 
-/** Host names are refused: a gateway is recognised by the source address of its requests. */
+/**
+ * Parses a list of gateway addresses. Host names are refused, because a gateway is recognised by the source
+ * address of its requests.
+ */
 function addressesIn(list: string): readonly string[] {
   const addresses = list.split(',').flatMap((address) => address.trim() || []);
   const wrong = addresses.find((address) => isIP(readAddress(address)?.host ?? '') === 0);

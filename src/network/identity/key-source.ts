@@ -35,7 +35,8 @@ export class KeySource {
       if (find !== undefined) return await find(header, token);
     } catch (error) {
       if (!(error instanceof errors.JWKSNoMatchingKey)) throw error;
-      // A fetch that is in flight may have begun before the key was published.
+      // Waits for a fetch in flight, and may then fetch again, because that one may have begun before the key
+      // was published.
       await this.#fetching;
       if (!isDue && !(await this.#has(header, token)) && this.#mayFetchFor(header.kid))
         void this.#refresh();
@@ -55,7 +56,10 @@ export class KeySource {
     }
   }
 
-  /** Each key counts separately, so that stale tokens of a retired key do not lock out those of a new one. */
+  /**
+   * Rate-limits fetches for an unknown key. Each key counts separately, so that stale tokens of a retired key
+   * do not lock out those of a new one.
+   */
   #mayFetchFor(kid: string | undefined): boolean {
     const nowMs = this.#clock.nowMs();
     for (const [each, atMs] of this.#missedAtMs) {
@@ -84,7 +88,7 @@ export class KeySource {
   }
 }
 
-/** Throws a plain error: a JOSEError would be taken for a fault of the token. */
+/** Parses a key set. It throws a plain error, because a JOSEError would be mistaken for an invalid token. */
 function keySetOf(document: unknown): JWTVerifyGetKey {
   try {
     return createLocalJWKSet(document as JSONWebKeySet);

@@ -42,7 +42,10 @@ export function tokenRejectionOf(
   return { kind: 'malformed', reason: `The token is malformed: ${error.message.slice(0, 200)}.` };
 }
 
-/** Claims are checked after the signature, so these values are the issuer's own. */
+/**
+ * Describes a rejected claim. Claims are checked after the signature, so the values come from the issuer and
+ * are safe to log.
+ */
 function claimReason(
   { claim, payload, message }: errors.JWTClaimValidationFailed,
   expected: RequiredClaims,

@@ -75,7 +75,7 @@ export class SigningKeys {
     const next = await createSigningKey();
     const secret = await exportSigningKey(next);
     return this.#database.exclusively(async (tx) => {
-      // Another instance may have created the key first.
+      // Checks again under the lock, because another instance may have created the key first.
       const before = await this.#storedIn(tx);
       if (!isKeyRotationDue(before, nowMs)) return before;
       await tx

@@ -43,7 +43,7 @@ export class Tokens {
         `lifetimeMs must be a positive number, not ${lifetimeMs}.`,
       );
     }
-    // Services may share a database, and must not share their keys.
+    // Each issuer has its own table, because services may share a database but must not share their keys.
     const table = `holdfast_keys_${issuer.replaceAll('-', '_')}`;
     await database.migrate(`holdfast/identity/${issuer}`, [
       `CREATE TABLE ${table} (id TEXT PRIMARY KEY, secret TEXT NOT NULL, created_at_ms BIGINT NOT NULL)`,

@@ -172,7 +172,7 @@ function checkRecipient(payload: JWTPayload, { audience, authorizedParties }: Ve
   }
   if (audience !== false && authorizedParties === undefined) return;
 
-  // Cognito's access tokens have `client_id`.
+  // Amazon Cognito's access tokens have `client_id` instead of `azp`.
   const claim = payload.azp === undefined && payload.client_id !== undefined ? 'client_id' : 'azp';
   if (authorizedParties?.includes(payload[claim] as string)) return;
   const text = `${claim} ${JSON.stringify(payload[claim])?.slice(0, 200)} is not among authorizedParties`;

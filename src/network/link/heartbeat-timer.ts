@@ -22,7 +22,7 @@ export class HeartbeatTimer {
 
   add(session: LinkSession): void {
     this.#sessions.add(session);
-    // An armed timer always fires before the first heartbeat of the new link is due.
+    // A timer that is already set needs no change: it fires before the new link's first heartbeat is due.
     if (this.#timer === undefined) this.#arm();
   }
 

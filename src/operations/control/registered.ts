@@ -73,7 +73,7 @@ function rowOf(service: string, instance: Instance): ProcessRow {
   };
 }
 
-/** The registry and the collector do not register. */
+/** Builds the row of the registry or the collector, which do not register themselves. */
 function serverRow(role: 'registry' | 'collector', url: string): ProcessRow {
   const instance = { id: role, incarnation: '', ...addressIn(url), state: 'ready', weight: 1 } as const;
   return { ...rowOf(role, instance), role };

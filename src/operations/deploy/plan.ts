@@ -98,7 +98,7 @@ function workloadOf(
       DATA_DIR: volumeGiB === undefined ? '' : '/data',
       HOLDFAST_REGISTRY: registry === undefined ? 'none' : `http://${registry}`,
       ...(collector !== undefined && { HOLDFAST_COLLECTOR: `http://${collector}` }),
-      // The image has the whole config, of which only some systems may be deployed.
+      // The gateway is told which systems are deployed, because the image has the config of all of them.
       ...(role === 'gateway' && { HOLDFAST_SYSTEMS: topology.systems.map((system) => system.name).join() }),
       ...(uses(spec, 'gateway') && { HOLDFAST_GATEWAY: gateway ?? '' }),
     },

@@ -32,7 +32,8 @@ export function etcdNode({ programs }: NodeRunnerConfig, layout: EngineLayout, f
     log: 'etcd.log',
     async check() {
       if ((await signIn(layout)) !== undefined) return 'primary';
-      // Patroni runs commands that the store names, so other users of the machine must not write to it.
+      // Enables authentication: Patroni runs commands that are named in etcd, so other users of the machine
+      // must not write to it.
       await post(layout, 'auth/user/add', { name: 'root', password: layout.password });
       await post(layout, 'auth/role/add', { name: 'root' });
       await post(layout, 'auth/user/grant', { user: 'root', role: 'root' });

@@ -30,11 +30,12 @@ if (owner !== undefined || (prefix.length > 0 && statSync(folder).uid !== 0)) {
   spawnSync('chown', ['-hR', `${owner?.uid ?? 0}:${owner?.gid ?? 0}`, folder], { stdio: 'inherit' });
 }
 
-// The user's PG* and PATRONI_* variables would override the configuration.
+// The environment is not inherited, because the user's PG* and PATRONI_* variables would override the
+// configuration.
 const options = { ...owner, cwd: folder, env: { PATH: process.env.PATH, HOME: folder } };
 if (node.cleanUp !== undefined) {
   const [script, ...args] = node.cleanUp;
-  // The shell's stdin closes when this process exits, for whatever reason.
+  // The shell runs the clean-up when its stdin closes, which happens however this process exits.
   const shell = ['-c', `read -r _; ${script}`, 'sh', ...args];
   spawn('/bin/sh', shell, { ...options, detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
 }

@@ -72,7 +72,10 @@ export function connectToPostgresNode(
   return new pg.Pool({ ...server, ...timeouts, max: 1 }).on('error', () => {});
 }
 
-/** A replica counts once it streams, and a primary once it has a synchronous replica to fail over to. */
+/**
+ * Returns the node's role once it is in service: a replica once it streams, and a primary once it has a
+ * synchronous replica to fail over to.
+ */
 export async function postgresRoleOf(
   pool: pg.Pool,
   layout: EngineLayout,
@@ -82,7 +85,8 @@ export async function postgresRoleOf(
     WHEN pg_is_in_recovery() THEN (SELECT 'replica' FROM pg_stat_wal_receiver WHERE status = 'streaming')
     ELSE (SELECT 'primary' FROM pg_stat_replication WHERE sync_state = 'sync' LIMIT 1) END AS role`);
   if (rows[0].role !== 'primary') return rows[0].role ?? undefined;
-  // Patroni records the replica seconds after PostgreSQL has begun to wait for it.
+  // Patroni is asked too, because it records the synchronous replica seconds after PostgreSQL begins to wait
+  // for it.
   const signal = AbortSignal.timeout(limits.queryTimeoutMs);
   const response = await fetch(`http://${loopback}:${layout.postgres[index]?.api}/cluster`, { signal });
   const { members } = (await response.json()) as { members: { role: string }[] };
@@ -109,7 +113,8 @@ function patroniConfig(
         ttl: 20,
         loop_wait: 1,
         retry_timeout: 8,
-        // A primary that crashes is replaced, not restarted. Patroni 2 knows only the second name.
+        // A primary that crashes is replaced, not restarted. Patroni 2 calls this setting
+        // `master_start_timeout`.
         primary_start_timeout: 0,
         master_start_timeout: 0,
         // A commit is never acknowledged before a replica has it, and only that replica can be promoted.
@@ -119,7 +124,7 @@ function patroniConfig(
         failsafe_mode: true,
         postgresql: {
           use_pg_rewind: true,
-          // A new primary gets its slots only seconds after the promotion, and commits would wait for that.
+          // No replication slots: a new primary gets them seconds late, and commits would wait for that.
           use_slots: false,
           parameters: { max_connections: 300, wal_keep_size: '512MB' },
         },

@@ -32,7 +32,7 @@ const postgresSettings = [
   'log_min_messages=log',
 ];
 
-/** A socket's path has at most 103 bytes. */
+/** Creates a temporary folder with a short path, because a Unix socket's path has at most 103 bytes. */
 const makeFolder = (name: string): string =>
   mkdtempSync(join(tmpdir().length < 60 ? tmpdir() : '/tmp', `holdfast-${name}-`));
 

@@ -41,7 +41,10 @@ export function redisNode(
   };
 }
 
-/** A primary counts once its cluster is up, and a replica once it is also connected to its primary. */
+/**
+ * Returns the node's role once it is in service: a primary once its cluster is up, and a replica once it is
+ * also connected to its primary.
+ */
 export async function redisRole(
   { redis, password }: EngineLayout,
   index: number,
@@ -60,7 +63,10 @@ export async function redisRole(
   }
 }
 
-/** The state file of a cluster that is already formed. No step that could be interrupted has to create it. */
+/**
+ * Returns the state file of a Redis Cluster that is already formed, which avoids a creation step that could
+ * be interrupted.
+ */
 function clusterState({ redis }: EngineLayout, own: number): string {
   const primaries = redis.length / 2;
   const idOf = (index: number): string =>

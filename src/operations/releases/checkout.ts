@@ -28,7 +28,7 @@ export function checkOutRelease(old: string, from: string, currentConfig: string
   const isFolder = old !== '' && statSync(given, { throwIfNoEntry: false })?.isDirectory() === true;
   const revision = git(project, ['rev-parse', '--verify', '--end-of-options', `${old}^{tree}`]);
 
-  // A folder holds the whole repository, or only the project.
+  // The given folder may hold the whole repository, or only the project.
   const inRepository = relative(repository ?? project, project);
   const hasConfig = (folder: string): boolean => existsSync(join(folder, basename(currentConfig)));
   const isWholeRepository = isFolder && hasConfig(join(given, inRepository));
@@ -80,7 +80,10 @@ function copyFolder(folder: string, copy: string): void {
   cpSync(folder, copy, { recursive: true, verbatimSymlinks: true, filter });
 }
 
-/** Uses an index of its own. `git archive` would leave out the files that are marked `export-ignore`. */
+/**
+ * Extracts a git tree through a temporary index. `git archive` would leave out the files that are marked
+ * `export-ignore`.
+ */
 function extract(repository: string, tree: string, copy: string): void {
   const env = { ...process.env, GIT_INDEX_FILE: join(dirname(copy), 'index') };
   const commands = [

@@ -62,7 +62,10 @@ interface PlanOptions extends SystemOptions {
 type Spec = ProcessSpec & { readonly define?: () => Promise<ServiceDefinition>; readonly api?: Api };
 
 const clusterKey = 'simulated-cluster-key';
-/** These would point a simulated service at real servers and files. */
+/**
+ * The variables that are not inherited, because they would point a simulated service at real servers and
+ * files.
+ */
 const notInherited = /^(DATABASE_|PG|OTEL_|HOLDFAST_|LOG_|TLS_|REDIS_|DATA_DIR$|GATEWAYS$|AUTH$)/;
 
 const refuse = (text: string): never => {

@@ -23,7 +23,10 @@ export interface SimulateOptions<Result> extends Partial<Scenario<Result>>, Syst
   readonly seeds?: number | undefined;
   /** The first seed; 1 by default. Given without `seeds`, it is the only one. */
   readonly seed?: number | undefined;
-  /** Whether exploration precedes the seeds. By default it does unless there is an invariant. */
+  /**
+   * Whether to explore the scenario for common bugs before the random seeds run. The default is true unless
+   * there is an invariant.
+   */
   readonly explore?: boolean | undefined;
   /** The id of a finding. Exploration stops at it and reports no other, and no seed runs. */
   readonly replay?: string | undefined;

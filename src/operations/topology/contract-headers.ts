@@ -37,7 +37,8 @@ function fieldNames(schema: Schema | undefined): string[] {
     const names = choicesOf(root, root).flatMap(({ properties = {} }) => Object.keys(properties));
     return names.filter((name) => /^[\w!#$%&'*+.^`|~-]+$/.test(name));
   } catch {
-    // The route's `cors` has to list the headers of a schema that cannot be described.
+    // The schema cannot be converted to JSON Schema, so the route's `cors` has to list its headers
+    // explicitly.
     return [];
   }
 }

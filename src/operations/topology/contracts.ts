@@ -54,7 +54,10 @@ function idempotenceOf(method: string, { idempotent, idempotencyKey }: Operation
   return idempotencyKey === 'header' ? (idempotent ?? 'with-key') : 'keyed';
 }
 
-/** Operations count against the rate limit of a written route for their whole prefix. */
+/**
+ * Returns the rate limit of a user-defined route for the whole prefix, which the contract's operations count
+ * against too.
+ */
 function limitOfPrefix({ routes = [], gateway }: System, prefix: string): Pick<Route, 'rateLimit'> {
   const whole = routes.find((each) => each.prefix === prefix && !each.path && !each.methods);
   const rateLimit = whole && (whole.rateLimit ?? gateway?.defaults?.rateLimit);

@@ -15,7 +15,7 @@ export const limits = {
   /** Maximum rate per second, and maximum burst, of a rate limit. */
   rateMax: 1_000_000,
   loadAlertPerSMax: 10_000,
-  /** These match the limits of the calls layer. */
+  /** These match the limits in network/calls/limits.ts. */
   timeoutMsMax: 3_600_000,
   attemptsMax: 3,
   ejectAfterFailuresMax: 100,

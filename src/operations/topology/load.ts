@@ -99,7 +99,7 @@ async function describeImportFailure(file: string, error: unknown, from: string)
   }
   const missing = /^Cannot find (?:module|package) '(.+?)' imported from (.+)$/.exec(message);
   if (missing !== null) return describeMissing(String(missing[1]), String(missing[2]), message, from);
-  // A frame that a source map has translated has a path, and any other a URL.
+  // A stack frame has a file path if a source map has translated it, and a file URL otherwise.
   const framePlace = /[( ](file:\/\/[^\s()]+|(?:\/|[A-Z]:\\)[^\n()]+):(\d+):(\d+)\)?$/m;
   const [, origin, line, column] = framePlace.exec(stack.slice(stack.indexOf('\n    at '))) ?? [];
   if (origin !== undefined) {

@@ -200,7 +200,10 @@ const commandService = objectSchema('a service { command }', {
   watch: listSchema('globs', line, limits.listLengthMax).optional(),
   ...runtime,
 });
-/** `module` and `command` are listed only to be suggested after a typo. */
+/**
+ * The schema of a service override. It lists `module` and `command` only so that they can be suggested after
+ * a typo.
+ */
 const override = objectSchema('an object of service options', {
   ...runtime,
   module: line.optional(),

@@ -47,7 +47,8 @@ export function environmentOf(
     CLUSTER_KEY: currentKey(settings.clusterKey),
     PORT: String(spec.port),
     HOST: settings.host,
-    // `up`, the other commands and the console reach every process on loopback.
+    // A process on another address also listens on loopback, where `up`, the other commands and the console
+    // reach it.
     ...(!['127.0.0.1', '0.0.0.0', '::'].includes(settings.host) && { HOLDFAST_ALSO_LOOPBACK: 'true' }),
     HOLDFAST_INSTANCE: spec.instance,
     ...programVariables(spec),
@@ -65,7 +66,7 @@ export function environmentOf(
   };
 }
 
-/** The folders of an instance and of its service. */
+/** Returns the variables that name the data folders of an instance and of its service. */
 export function dataVariables(
   { instance, service }: ProcessSpec,
   dataFolder: string,
@@ -74,7 +75,7 @@ export function dataVariables(
   return { HOLDFAST_DATA: data, DATA_DIR: data, HOLDFAST_SERVICE_DATA: join(dataFolder, 'data', service) };
 }
 
-/** What the runners in `src/servers/module` and `src/servers/command` read. */
+/** Returns the variables that tell `src/servers/module` or `src/servers/command` what to run. */
 export function programVariables({ service, program }: ProcessSpec): Record<string, string | undefined> {
   if (program === undefined) return {};
   if (program.command === undefined) return { HOLDFAST_SERVICE: service, HOLDFAST_MODULE: program.module };
@@ -116,7 +117,9 @@ export function withTrustedPeers(
   return proxies ? { ...gateway, trustedPeers: [...(gateway.trustedPeers ?? []), ...proxies] } : gateway;
 }
 
-/** Uses the short form, a list of routes, if the config has nothing else. */
+/**
+ * Serialises the gateway's config. It uses the short form, a list of routes, if there are no other settings.
+ */
 export function gatewayText(gateway: GatewayConfig): string {
   const { routes, ...settings } = gateway;
   const isShort = Object.values(settings).every((setting) => setting === undefined);

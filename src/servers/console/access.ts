@@ -82,5 +82,5 @@ From any terminal, <code>npx holdfast console</code> prints it again.</p>
 </html>
 `;
 
-/** Hashing gives equal lengths for the comparison, whatever the input. */
+/** Tokens are hashed before the constant-time comparison, which needs inputs of equal length. */
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();

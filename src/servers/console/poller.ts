@@ -116,11 +116,11 @@ export class Poller {
     if (list === undefined) return;
     for (const event of list.events) this.#mark(event);
     const listed = new Set(list.processes.map(({ instance }) => instance));
-    // In a deployment, instances leave for good.
+    // Drops the metrics of unlisted instances, because in a deployment they never return.
     for (const instance of this.#scrapes.keys()) if (!listed.has(instance)) this.#scrapes.delete(instance);
     const hasChanged = statesOf(list.processes) !== statesOf(this.#processes);
     this.#processes = list.processes;
-    // Before the first scrape every instance would look unresponsive.
+    // The first publication waits for a scrape, or every instance would look unresponsive.
     if (this.#scrapes.size === 0) await this.#pollInstances();
     else if (hasChanged) this.#publish();
   }
@@ -213,7 +213,10 @@ const statesOf = (rows: readonly ProcessRow[]): string =>
     .sort()
     .join();
 
-/** Returns none for a third-party program's catch-all response, such as its page or its own JSON. */
+/**
+ * Parses an instance's list of upstreams. Returns none for a third-party program's catch-all response, such
+ * as its page.
+ */
 function upstreamsIn(text = ''): readonly UpstreamState[] {
   const { upstreams } = Object(jsonOrUndefined(text));
   return Array.isArray(upstreams) ? upstreams : [];

@@ -38,7 +38,10 @@ export interface FormResponse {
   readonly traceId: string;
 }
 
-/** The page names a service and an operation. The address, method and path never come from the page. */
+/**
+ * Registers the route that sends a request from the APIs screen. The page names only a service and an
+ * operation; the address, method and path never come from it.
+ */
 export function addSendRequestRoute(
   app: FastifyInstance,
   instances: InstanceClient,
@@ -109,7 +112,10 @@ function bindingOf({ request, errors, summary, ...route }: OperationSummary): Bi
   };
 }
 
-/** Describes an input and accepts any, so that the page shows the service's own response to a wrong one. */
+/**
+ * Returns a schema that describes an input but accepts any, so that the page shows the service's own response
+ * to invalid input.
+ */
 const schemaOf = (described: JsonSchema) => ({
   '~standard': {
     version: 1 as const,

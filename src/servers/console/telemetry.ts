@@ -11,7 +11,7 @@ export interface TelemetryOptions {
   readonly clusterKey: string | undefined;
 }
 
-/** The queries that a page may run. The cluster key would allow more. */
+/** The collector queries that the page may run. The proxy's cluster key would allow others too. */
 const allowedQuery = /^(logs|logs\/counts|traces|traces\/[0-9a-f]{32}|metrics|metrics\/[\w.]+)$/;
 
 /** Returns the query string without the console's token, which the collector does not accept. */

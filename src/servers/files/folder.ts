@@ -54,7 +54,7 @@ export async function serveFile(folder: string, request: FileRequest): Promise<F
   const find = (candidate: string) => send('HEAD', {}, candidate, { root: folder, dotfiles });
   let found = await find(path);
   if (found.type === 'directory' && (await find(`${path}/`)).type === 'file') {
-    // Relative, because the prefix of the page is not known here.
+    // The redirect is relative, because the prefix under which the page is served is not known here.
     const location = `.${path.slice(path.lastIndexOf('/'))}/${query}`;
     return { status: 301, headers: { location, 'content-length': '0' } };
   }
@@ -98,7 +98,7 @@ async function respond(
   const body = method === 'HEAD' || status === 304 ? undefined : sent.stream;
   if (status >= 400) return { status, headers, body };
   Object.assign(headers, caching, available.length > 0 && { vary: 'accept-encoding' });
-  // A browser keeps the stored policy unless a 304 has a newer one.
+  // The policy is also sent with a 304, because a browser otherwise keeps the one that it has cached.
   headers['content-security-policy'] = policy;
   if (status === 304) return { status, headers };
   Object.assign(

@@ -4,7 +4,7 @@ export type PolicySources = Readonly<Record<string, readonly string[] | undefine
 const none = "'none'";
 const self = "'self'";
 
-/** A page loads only its own files, and no other page may put it into a frame. */
+/** The default policy: a page loads only its own files, and no other page may put it into a frame. */
 const defaults: PolicySources = {
   'default-src': [none],
   'script-src': [self],

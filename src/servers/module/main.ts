@@ -13,7 +13,7 @@ if (typeof definition !== 'object' || typeof definition?.name !== 'string') {
   process.stderr.write(`${file} exports no service. Write: export default defineService({ ... })\n`);
   process.exit(2);
 }
-// Routes and callers use the name in the config.
+// The config's name overrides the definition's, because routes and callers use that one.
 await runService(
   { ...definition, name: name ?? definition.name },
   { host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }) },

@@ -67,7 +67,7 @@ function addReadRoutes(
 
   app.get('/v1/services', async () => {
     const { position, warming, held, instances } = await listInstances(store, undefined);
-    // Without a prototype: `constructor` is a service name like any other.
+    // The object has no prototype, so that `constructor` is a service name like any other.
     const services: Record<string, Instance[]> = Object.create(null);
     for (const { service, instance } of instances) {
       services[service] ??= [];

@@ -103,7 +103,10 @@ export class WatchStreams {
     }
   }
 
-  /** Every stream gets keep-alives, so each is checked every `limits.keepAliveMs`. */
+  /**
+   * Returns why a stream's client is too slow, if it is. Every stream gets keep-alives, so each is checked
+   * every `limits.keepAliveMs`.
+   */
   #slowness(stream: WatchStream, nowMs: number): string | undefined {
     if (stream.isOverfull) return 'it left too much unread';
     const unreadMs = nowMs - (stream.unreadSinceMs ?? nowMs);

@@ -170,7 +170,7 @@ export class OpenedJournal implements Journal {
     const bytesBefore = this.#bytesSinceSnapshot;
     const startedMs = clock.nowMs();
     const next = source(position);
-    // The snapshot may free the space that the preallocator lacks.
+    // The preallocator stops retrying during the snapshot, which may free the space that it lacks.
     this.#preallocator.yields = true;
     runDiskSteps(this.#makeSnapshot(position, next), (outcome) => {
       this.#snapshotInProgress = false;
@@ -201,7 +201,7 @@ export class OpenedJournal implements Journal {
     if (this.#commit.held) return 'full';
     if (this.#commit.queuedBytes + bytes > limits.queueBytesMax) return 'busy';
     const segment = this.#segment;
-    // Records already assigned to the segment wait for space; no further record should.
+    // Records that are already assigned to this segment wait for disk space, so further ones are refused.
     if (segment?.ready === false && this.#preallocator.full) return 'full';
     if (segment !== undefined && segment.leftBytes >= bytes) return segment;
     const next = this.#preallocator.take(bytes);
@@ -216,7 +216,7 @@ export class OpenedJournal implements Journal {
     const { disk, folder, past } = this.#opened;
     const givenUp = (): DiskFailure | undefined => this.#abortReason(position);
     const covered = (done: () => void): void => this.#whenCovered(position, done);
-    // A preallocation in progress would take the space that the snapshot needs.
+    // Waits for a preallocation in progress, which would take the space that the snapshot needs.
     if (this.#preallocator.full) yield* after((done) => this.#preallocator.whenSettled(done));
     const bytes = yield* writeSnapshot({ disk, folder, position, next, givenUp, covered });
     yield* this.#syncDirectory();

@@ -106,7 +106,8 @@ function* makeFolder(disk: Disk, folder: string): DiskSteps<void> {
   for (let child = folder; dirname(child) !== child; child = dirname(child)) {
     const parent = dirname(child);
     const synced = yield* tryDiskOperation<void>((done) => disk.syncDirectory(parent, done));
-    // A folder that this process may not even read contains nothing that it created.
+    // A permission error is ignored: this process cannot have created anything in a folder that it may not
+    // read.
     if (!synced.ok && synced.failure.kind !== 'denied') throw new StepFailure(synced.failure);
   }
 }

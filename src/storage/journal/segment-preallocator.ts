@@ -124,7 +124,10 @@ export class SegmentPreallocator {
     });
   }
 
-  /** A snapshot, which frees space, would otherwise have to wait for the records assigned to this segment. */
+  /**
+   * Creates the segment at a reduced size. Otherwise a snapshot, which frees space, would have to wait for
+   * the records assigned to it.
+   */
   #shrink(segment: Segment): void {
     this.#isShrunk = true;
     this.#make(segment);

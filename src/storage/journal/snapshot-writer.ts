@@ -36,8 +36,8 @@ export function* writeSnapshot(plan: SnapshotPlan): DiskSteps<number> {
   try {
     const bytes = yield* writeAll(plan, file);
     yield* awaitDiskOperation<void>((done) => file.close(done));
-    // Otherwise a crash could leave a snapshot that covers more than the records before it, with a gap after
-    // them.
+    // Waits until the records that the snapshot covers are durable. Otherwise a crash could leave a gap
+    // between those records and the snapshot.
     yield* awaitDiskOperation<void>((done) => plan.covered(() => done({ ok: true, value: undefined })));
     stopIfGivenUp(plan);
     yield* awaitDiskOperation<void>((done) =>

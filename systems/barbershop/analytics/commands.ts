@@ -55,7 +55,7 @@ export const exportWarehouse: SystemCommand = {
       const body = await request(context, 'GET', `${exportPath}/${name}`);
       const file = join(options.out, name);
       await mkdir(options.out, { recursive: true });
-      // A transfer that breaks off leaves the earlier export as it was.
+      // Downloads to a temporary file, so that an interrupted transfer leaves the earlier export intact.
       try {
         await pipeline(body, createWriteStream(`${file}.part`));
         await rename(`${file}.part`, file);

@@ -63,7 +63,7 @@ export class Etl {
     return this.#loop;
   }
 
-  /** Runs start here and never in a request, whose deadline their calls would inherit. */
+  /** The loop that starts all runs. None starts inside a request, whose deadline its calls would inherit. */
   async #repeat(): Promise<void> {
     const { log } = this.#context;
     while (!this.#closing.signal.aborted) {

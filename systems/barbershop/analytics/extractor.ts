@@ -113,7 +113,7 @@ export class Extractor {
       }
       (batch[table] as unknown[]).push(...rows);
       after = [last[0], table === 'messages' ? Number(last[1]) : 0];
-      // The last table is by far the largest.
+      // Progress is measured on the last table only, which is by far the largest.
       if (tables.length === 1) this.share = Math.min(1, after[0] / lastId);
     } while (!isFull());
     await this.#commit(batch, { backfill: { tables, after } }, first);

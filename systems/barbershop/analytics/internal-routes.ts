@@ -21,7 +21,7 @@ import {
   rowCountOf,
 } from './wire.ts';
 
-/** The services never use negative ids, so imported facts cannot collide with theirs. */
+/** The id of an imported fact. It is negative, so that it cannot collide with the ids of the services. */
 const Imported = z.int32().negative();
 const Id = z.int32();
 const Time = z.int().min(0).max(253_402_300_799_999);
@@ -41,7 +41,7 @@ export function internalRoutes(
   { requireKey }: Pick<ServiceContext, 'requireKey'>,
 ): void {
   const guarded = { onRequest: requireKey };
-  // A crash may have left files here.
+  // The scratch folder is emptied, because a crash may have left files in it.
   const scratch = `${warehouse.file}.exports`;
   rmSync(scratch, { recursive: true, force: true });
   let exports = 0;

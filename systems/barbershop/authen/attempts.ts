@@ -106,7 +106,10 @@ function subjectsOf(username: string, address: string): readonly Subject[] {
   return subjects.sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
-/** Users sometimes type a password into the name field, so only a digest is stored. */
+/**
+ * Hashes an attempt's subject. Only the digest is stored, because users sometimes type a password into the
+ * name field.
+ */
 function digest(...parts: readonly string[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('base64url');
 }

@@ -38,7 +38,9 @@ export function deletionActions(
   };
 }
 
-/** A gateway that has just started may not know yet that the caller's session has ended. */
+/**
+ * Checks the caller's session, because a gateway that has just started may not know yet that it has ended.
+ */
 async function authorize({ tx, input: { userId, by } }: Context): Promise<void> {
   const sessionOf = async (id: number): Promise<number | undefined> =>
     (await tx.selectFrom('users').select('session').where('id', '=', id).executeTakeFirst())?.session;

@@ -22,7 +22,7 @@ const forms = ['signUp', 'changePassword'];
 
 /** The service for accounts and authentication. Several instances share one database. */
 export function authenService(environment: AuthenEnvironment) {
-  // The gRPC services are created before the state.
+  // The gRPC services are created before the state, so they get the users through this promise.
   const opened = Promise.withResolvers<Users>();
   return implement(AuthenApi, {
     metadata: capabilities,
@@ -55,7 +55,8 @@ export function authenService(environment: AuthenEnvironment) {
     grpc: ({ env }) => [
       grpcService(Authen, {
         async check({ userId }, { headers }) {
-          // Without a cluster key any caller is a service, since no gateway routes gRPC here.
+          // If no cluster key is configured, any caller counts as a service, since no gateway routes gRPC
+          // here.
           if (!keyCheck(env.clusterKey)(headers))
             throw new HoldfastError('unauthenticated', 'This is for services: send the cluster key.');
           const user = await (await opened.promise).find(userId);

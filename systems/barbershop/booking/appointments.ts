@@ -111,7 +111,7 @@ export async function eraseAppointmentsOf(tx: BookingTransaction, userId: number
   for (const appointment of erased) await tx.publish(AppointmentErased, payloadOf(appointment));
 }
 
-/** The event's schema leaves out the fields that it does not name. */
+/** Returns the event's payload. Its schema strips the fields that it does not name. */
 const payloadOf = (appointment: Appointment) => ({ ...appointment, appointmentId: appointment.id });
 
 async function published(tx: BookingTransaction, appointment: Appointment): Promise<Appointment> {

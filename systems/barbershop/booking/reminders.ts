@@ -21,7 +21,10 @@ export async function planReminder(
 export const cancelReminder = (tx: BookingTransaction, { id }: Appointment): Promise<boolean> =>
   tx.cancelJob(ReminderJob, `${id}`);
 
-/** Rereads the appointment first, because a deletion or an earlier release does not cancel the job. */
+/**
+ * Sends a reminder. It rereads the appointment first, because neither a deletion nor an earlier release
+ * cancels the job.
+ */
 export async function sendReminder(
   tx: BookingTransaction,
   id: number,

@@ -22,7 +22,7 @@ const Booking = z.object({
   expiresAtMs: z.number(),
 });
 
-// An outage of chat delays a notice, and does not cost the customer the slot.
+// A notice is retried without limit, so that an outage of chat delays it instead of cancelling the booking.
 const inChat = { service: 'chat', action: 'post-notice', attemptsMax: Number.POSITIVE_INFINITY };
 
 /** Commits if the barber confirms, and is aborted otherwise. */

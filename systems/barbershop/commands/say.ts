@@ -25,7 +25,8 @@ export const sayCommand: SystemCommand = {
       return 2;
     }
 
-    // Inside a deployment, the gateway has another address than the one that its clients use.
+    // The host of `connectUrl` is replaced, because inside a deployment the gateway has a different address
+    // than for its clients.
     const url = `${addressOf('gateway')}${new URL(connectUrl).pathname}?after=0`;
     const { WebSocket } = await import('ws');
     const socket = new WebSocket(url, { headers: { authorization: `Bearer ${token}` } });

@@ -15,7 +15,10 @@ import {
   urlParameter,
 } from './schemas.ts';
 
-/** A body that is not an object is a form without fields. `type` is the older name of `user_type`. */
+/**
+ * Wraps the schema of a form. A body that is not an object counts as empty. `type` is the older name of
+ * `user_type`.
+ */
 const form = <Fields extends z.ZodObject>(fields: Fields) =>
   z.preprocess((body: z.input<Fields>) => {
     const given = { ...Object(body) };
@@ -41,7 +44,7 @@ const field = (text: z.ZodString, lengthMax: number) =>
     .meta({ maxLength: lengthMax });
 const NewPassword = field(Text, limits.passwordLengthMax);
 
-/** Only an operator can create an admin. */
+/** The user types that can sign up. Only an operator can create an admin. */
 const OpenType = z.enum(['customer', 'employee'], {
   error({ input }) {
     const shown = typeof input === 'string' ? `"${input.slice(0, 32)}"` : 'This';
@@ -146,6 +149,6 @@ export const AuthenApi = defineApi(
       output: z.object({ keys: z.array(z.unknown()).readonly() }),
     },
   },
-  // A form lists its problems by field.
+  // An error has a `detail` message or, for an invalid form, a list of problems for each field.
   { prefix: '/authen', errorBody: z.union([ErrorDetailBody, z.record(z.string(), z.array(z.string()))]) },
 );

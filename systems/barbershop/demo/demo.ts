@@ -47,7 +47,8 @@ async function fill(gateway: string): Promise<number[]> {
   const jun = await signUp('jun', 'Jun Watanabe', 'employee');
   const barbers = await barbersAt(gateway);
   for (const [{ id }, rating] of [[rosa, 4.8] as const, [theo, 4.5] as const, [amara, 4.2] as const]) {
-    // Another user may have rated them since the demo data was started.
+    // Only unrated barbers are rated, because another user may have rated them since the demo data was
+    // started.
     if (barbers.some((barber) => barber.id === id && Number(barber.rating) === 0))
       await anna.send('PATCH', `/authen/users/patch/rating?user_id=${id}&new_rating=${rating}`);
   }

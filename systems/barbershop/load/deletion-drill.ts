@@ -41,7 +41,7 @@ export async function startClients({ addressOf, record }: DrillContext): Promise
   let leaver = queue[0] as LoadUser;
   const leave = async (): Promise<void> => {
     leaver = queue[0] as LoadUser;
-    // 401: an earlier attempt has committed, and its response was lost.
+    // Status 401 means that an earlier attempt has committed, and its response was lost.
     const { status } = await shop.send(leaver, 'DELETE', `/accounts/${leaver.id}`, [204, 401, 404]);
     if (status === 204) deleted.add(leaver);
     queue.shift();

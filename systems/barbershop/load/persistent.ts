@@ -58,7 +58,10 @@ export class RetryingSender {
     this.heard.at(-1)?.socket.terminate();
   }
 
-  /** Many clients that reconnect at once must not keep a restarting server from becoming ready. */
+  /**
+   * Reconnects with jittered backoff, so that many clients do not keep a restarting server from becoming
+   * ready.
+   */
   async #reconnect(): Promise<void> {
     const hadJoined = this.heard.at(-1)?.heard.some(({ type }) => type === 'chat_message');
     this.#failures = hadJoined === true ? 0 : this.#failures + 1;

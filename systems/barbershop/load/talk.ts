@@ -78,7 +78,7 @@ export class ChatClients {
     this.#isOver = true;
     await this.#running;
     const members = this.#speakers.map(({ persistent }) => persistent);
-    // Every earlier message has a position before this one.
+    // A final message marks the end, because every earlier message has a position before it.
     const last = (await members[0]?.sayOnce('good-bye', this.#options.receiptMs)) ?? 0;
     await Promise.all(members.map((member) => member.hearsUpTo(last)));
     await Promise.all(members.map(({ heard }) => heard.at(-1)?.leave()));

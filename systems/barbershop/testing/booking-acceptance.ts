@@ -184,7 +184,7 @@ async function deletesAtOnce({
   });
   for (const path of ['/chat/chats/list/my', '/booking/appointments'])
     expect((await ask(anna, 'GET', path)).status).toBe(401);
-  // Her token is revoked. It can only repeat the request that deleted her account.
+  // Anna's token is revoked, and is accepted only to repeat the request that deleted her account.
   const repeated = await remove('second');
   expect(repeated.status).toBe(204);
   expect(repeated.headers.get('x-transaction-id')).toBe(headers.get('x-transaction-id'));

@@ -43,7 +43,8 @@ async function asksInTurn({ shop }: BarbershopFixture): Promise<void> {
         said.push((await shop.ask('GET', `/${service}/utilities/status`)).text);
       return said.every((text, at) => at === 0 || text !== said[at - 1]);
     };
-    // The instance that registered later gets fewer requests at first.
+    // Waits for round-robin, because the instance that registered later gets fewer requests during slow
+    // start.
     await expect.poll(isInTurn).toBe(true);
   }
 }

@@ -18,7 +18,8 @@ export function readToken(dataFolder: string): string {
 }
 
 /**
- * Writes a temporary file and renames it, so that readers never see half and a full disk keeps the old one.
+ * Writes a temporary file and renames it, so that readers never see a partial token and a full disk keeps the
+ * old one.
  */
 export function saveToken(dataFolder: string, token: string): void {
   const file = fileIn(dataFolder);

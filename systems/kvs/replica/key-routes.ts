@@ -38,7 +38,7 @@ export function addKeyRoutes(
 ): DirectRoute[] {
   // A standalone store ignores causal metadata.
   const tokenOf = responses.isReplicated ? causalMetadataOf : () => '';
-  // A write that waits for copies shows its replication in its trace.
+  // Only a write that waits for copies on other replicas has its replication traced.
   const traceOf = (copies = 1): string | undefined => (copies < 2 ? undefined : currentTraceparent());
   const handlers: Record<string, KeyHandler> = {
     GET(key, body, headers, reply) {

@@ -34,7 +34,8 @@ function isKey(quoted: string, name: string): boolean {
 
 function skipSpace(text: string, from: number): number {
   let at = from;
-  // All other characters up to the space are control characters, which are not valid there.
+  // Skips white space. The other characters below the space are control characters, which valid JSON cannot
+  // have here.
   while (text.charCodeAt(at) <= space) at++;
   return at;
 }

@@ -5,7 +5,8 @@ import { mainInstance } from './address.ts';
 import { limits } from './limits.ts';
 import { sendJson } from './responses.ts';
 
-// An import would evaluate every export, and so load Node's own WebSocket and fetch client.
+// node:http is not imported, because that evaluates every export and so loads Node's WebSocket and fetch
+// client.
 const { METHODS } = process.getBuiltinModule('node:http');
 
 /** Forwards requests of every method to the main instance. Health and fault routes stay local. */

@@ -14,7 +14,7 @@ export function checkKey(key: string): string {
 
 function isTooLong(key: string): boolean {
   const most = limits.keyCharactersMax;
-  // A code point has one or two code units.
+  // Counting code points is usually unnecessary, because each has one or two UTF-16 code units.
   if (key.length <= most) return false;
   return key.length > 2 * most || [...key].length > most;
 }

@@ -29,7 +29,7 @@ export function parseProductsCsv(
   }
 }
 
-/** A toy's name may start with `#` too. */
+/** Whether a row is a comment. It must also lack a quantity, because a toy's name may start with `#` too. */
 const isComment = ({ cells }: Row): boolean =>
   cells.name.startsWith('#') && possibleNumbersOf(cells.quantity).length === 0;
 

@@ -14,7 +14,7 @@ export function canonicalUrl(url: string, method: string): string {
   if (plainLookup.test(url) || !storePath.test(url)) return url;
   const at = url.indexOf('?');
   const path = trimmed(at < 0 ? url : url.slice(0, at));
-  // A purchase without a name is not found, whatever its body.
+  // A purchase without a name is rewritten to a URL that is not found, whatever its body.
   if (method !== 'GET' && method !== 'HEAD') return path === '/orders/' ? '/orders//1' : path;
   const lookup = lookups.get(path);
   if (lookup === undefined) return path.replace(/^\/(product|order)\//, '/$1s/');

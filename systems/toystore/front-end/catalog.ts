@@ -16,7 +16,10 @@ export async function fetchProducts(context: ServiceContext): Promise<Product[]>
   return dataOf(await get(context, '/products'));
 }
 
-/** The catalog has one instance, so a read waits up to a few seconds while it restarts. */
+/**
+ * Sends a GET to the catalog. It has only one instance, so a read waits up to a few seconds while it
+ * restarts.
+ */
 async function get({ calls, host: { clock } }: ServiceContext, path: string): Promise<CallResponse> {
   const ownMs = clock.nowMs() + limits.catalogTimeoutMs;
   const endMs = Math.min(ownMs, currentContext()?.deadlineMs ?? ownMs);

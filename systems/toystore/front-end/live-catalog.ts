@@ -58,7 +58,10 @@ export class LiveCatalog {
     this.#lastEvent = '';
   }
 
-  /** A change during a read triggers another one, because the response may not include it. */
+  /**
+   * Schedules a read of the catalog. A change during a read triggers another, because the response may not
+   * include it.
+   */
   #refreshIn(delayMs: number): void {
     const dueMs = this.#clock.nowMs() + delayMs;
     if (dueMs >= this.#dueMs) return;

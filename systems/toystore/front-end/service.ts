@@ -16,7 +16,7 @@ import { Orders } from './orders.ts';
 import { addPage } from './page.ts';
 import { Products } from './products.ts';
 
-// An import would also load Node's own WebSocket and fetch client.
+// node:http is not imported, because that would also load Node's WebSocket and fetch client.
 const { METHODS } = process.getBuiltinModule('node:http');
 
 /** Serves the toy store's public API. It looks products up, and forwards purchases to the order leader. */

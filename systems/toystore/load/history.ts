@@ -43,7 +43,7 @@ export class ClientHistory {
     const isRefused = status === 400 || status === 404 || status === 503;
     const output = isRefused ? 'failed' : data?.order_number;
     this.appends.push(output === undefined ? request : { ...request, answer: { returnMs, output } });
-    // Another client may have taken the last one.
+    // Being sold out is not an error, because another client may have bought the last piece.
     const isSoldOut = status === 400 && problem.includes('not enough stock');
     if (data !== undefined || isSoldOut) this.#served(exchange);
     else this.#failed(exchange, `order ${purchase.name}`);

@@ -20,7 +20,7 @@ export const limits = {
 
   /** Unmeasured lookups before each part, which open connections and warm up the JIT. */
   warmUpLookups: 200,
-  /** A purchase may take 10 s before it fails. */
+  /** The timeout of a response. It exceeds the 10 s that a purchase may take before it fails. */
   responseTimeoutMs: 15_000,
   /** Timeout of a status request to a replica. */
   replicaTimeoutMs: 2_000,

@@ -34,7 +34,7 @@ export class Pacer {
     const aheadMs = dueMs - performance.now();
     if (aheadMs <= 0) return dueMs;
     await setTimeout(aheadMs, undefined, { signal: interrupted }).catch(() => {});
-    // A late timer is not the service's latency.
+    // Latency counts from now, because the lateness of the timer is not the service's.
     return interrupted.aborted ? undefined : performance.now();
   }
 }

@@ -28,7 +28,7 @@ export async function serveDrillClients(
   const place = await deploymentFromEnvironment(environment);
   let { workloads } = planDeployment(topology, 'drill');
 
-  // A container's address changes when it restarts, and its name does not.
+  // Instances are addressed by name, because a container's IP address changes when it restarts.
   const instancesOf: DrillContext['instancesOf'] = (service) =>
     workloads
       .filter(({ name }) => name === service)

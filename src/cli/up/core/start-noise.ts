@@ -10,7 +10,7 @@ export interface StartupLineOptions {
 /** Whether a line that a process logs while the topology starts is left out of the output of `up`. */
 export function isRoutineStartupLine(line: string, { collector, keepsPort }: StartupLineOptions): boolean {
   if (routine.test(line)) return !(keepsPort && /\blistening\b/.test(line));
-  // The gateway starts beside the registry, and may be first. A registry that fails is reported anyway.
+  // The gateway may start before the registry. A registry that really fails is reported separately.
   if (/The registry says nothing of .*ECONNREFUSED/.test(line)) return true;
   return collector !== undefined && /Exporting \w+ to /.test(line) && line.includes(` to ${collector}/`);
 }

@@ -250,7 +250,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     this.#lastExit = exit;
     const effects: SupervisorEffect[] = [];
     if (current.draining || current.onProbation) effects.push({ kind: 'cancel-timer' });
-    // SIGKILL comes from outside, and says nothing about the program.
+    // A SIGKILL does not count as a crash, because it comes from outside the program.
     const servedMs =
       current.readyMs === undefined || signal === 'SIGKILL' ? undefined : atMs - current.readyMs;
     const isCrash = servedMs !== undefined && atMs - current.startedMs < limits.steadyMs;

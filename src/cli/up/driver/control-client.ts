@@ -99,7 +99,10 @@ async function connectAt(folder: string, record: RunRecord, port: number): Promi
 /** Timeout for one start: the old process exits, the new one is ready, and the registry lists it. */
 const startWaitMs =
   limits.drainMaxMs + limits.killWaitMaxMs + limits.readyWaitMaxMs + limits.listedWaitMaxMs;
-/** Restarts are sequential. All other actions run concurrently. */
+/**
+ * Returns the timeout of an action. Restarts get longer, because they are sequential, unlike all other
+ * actions.
+ */
 const actWaitMs = ({ action }: ActionRequest): number =>
   action === 'restart' ? limits.restartAllMaxMs : startWaitMs + limits.controlTimeoutMs;
 /** The timeout of `down` allows for three consecutive drains. */

@@ -31,8 +31,8 @@ export async function runDemos(systems: Topology['systems'], surroundings: DemoE
 }
 
 /**
- * The marker is stored beside the demo data, to be removed with it. Service names have no dots, so it cannot
- * clash with one.
+ * Returns the path of the marker for a completed demo. It lies beside the demo data, to be removed with it,
+ * and cannot clash with a service's folder, whose name has no dots.
  */
 const markOf = (dataFolder: string, system: string): string =>
   join(dataFolder, 'data', `${system}.demo-complete`);

@@ -10,9 +10,9 @@ import type { SupervisorView } from '../core/supervisor.ts';
 import { SupervisedProcess, type SupervisedProcessDependencies } from './member.ts';
 
 /**
- * The gateway stops first, so that no new request comes in. The registry stops after the services that
- * deregister from it, and the collector after those that send telemetry. The console shows the shutdown to
- * the end.
+ * The shutdown order. The gateway stops first, so that no new request comes in. The registry stops after the
+ * services that deregister from it, and the collector after those that send telemetry. The console stops
+ * last, to show the whole shutdown.
  */
 export const stopOrder = ['gateway', 'service', 'engine', 'registry', 'collector', 'console'] as const;
 
@@ -79,7 +79,7 @@ export class ProcessFleet {
   /** Resolves when all processes are ready, or at the timeout. */
   async settled(waitMs: number): Promise<void> {
     const endMs = performance.now() + waitMs;
-    // A process may report ready and crash right afterwards.
+    // Readiness must last for a moment, because a process may report ready and crash right afterwards.
     while (!this.#ending && (await settled(this.members, endMs - performance.now()))) {
       const newestMs = Math.max(...this.members.map(({ view }) => view.sinceMs));
       const holdMs = Math.min(newestMs + limits.readyHoldMs, endMs) - performance.now();

@@ -41,7 +41,7 @@ export class FaultInjector {
       await requestJson({ ...to, method: 'DELETE' });
       for (const fault of faults) await requestJson({ ...to, body: fault });
     } catch (error) {
-      // The faults of a process end with it.
+      // A process that has exited has no faults left to remove.
       if (faults.length === 0 && (isConnectionRefused(error) || member.view.pid !== pid)) return;
       const text = `${instance} did not receive its fault plan: ${describeError(error)}`;
       throw new HoldfastError('unavailable', text, { cause: error });

@@ -25,7 +25,7 @@ export class LogFile {
 
   append(wallMs: number, lines: readonly string[]): void {
     if (lines.length === 0) return;
-    // The wall clock may be set back.
+    // The absolute difference is used, because the wall clock may be set back.
     const due = Math.abs(wallMs - this.#checkedMs) >= limits.logCheckMs;
     if (due) this.#checkedMs = wallMs;
     if (this.#lost > 0 && !due) {

@@ -219,8 +219,9 @@ export class SupervisedProcess {
 }
 
 /**
- * Each child leads a process group, so that its descendants cannot outlive it and hold its port. The dead
- * leader's id is not reused while the group has members (POSIX 4.14), so no other process gets the signal.
+ * Signals a child's process group. Each child leads a process group, so that its descendants cannot outlive
+ * it and hold its port. The dead leader's id is not reused while the group has members (POSIX 4.14), so no
+ * other process gets the signal.
  */
 function signalGroup(leaderPid: number, signal: NodeJS.Signals): void {
   if (process.platform === 'win32') return;

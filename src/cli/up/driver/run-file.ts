@@ -61,7 +61,8 @@ export async function claimFolder(
     const holder = found.kind === 'record' ? found.record : undefined;
     if (holder !== undefined && isAlive(holder) && (await responds(holder))) return { ok: false, holder };
     if (found.kind === 'unreadable') {
-      // Only an error of the file system has a code.
+      // A file system error, which has a code, is thrown. A parse error is waited out, since `up` repairs the
+      // file.
       if (codeOf(found.error) !== undefined) throw found.error;
       if (performance.now() - startedMs < limits.recordHealMaxMs) {
         await setTimeout(limits.portPollMs);

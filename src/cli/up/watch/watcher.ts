@@ -68,7 +68,7 @@ export class SourceWatcher {
   async #inspect(service: string, changed: ReadonlySet<string>): Promise<ServiceSources> {
     const { spec } = must(this.#services.get(service)?.[0], 'an instance');
     const { files, error } = await checkServiceSources(spec, this.#folder, changed);
-    // A failed check may not have reached all files.
+    // The earlier files stay watched, because a failed check may not have reached all of them.
     const earlier = error === undefined ? [] : (this.#sources.get(service)?.files ?? []);
     const sources = { files: [...new Set([...files, ...earlier])], error };
     this.#sources.set(service, sources);
@@ -78,7 +78,7 @@ export class SourceWatcher {
 
   #watch(files: readonly string[]): void {
     for (const folder of new Set(files.map((file) => dirname(file)))) {
-      // A build may have removed the folder and made it again.
+      // An existing watch is replaced, because a build may have removed the folder and created it again.
       const earlier = this.#watches.get(folder);
       try {
         const watcher = watch(folder, { persistent: false }, (_, name) => this.#noteChange(folder, name));
@@ -108,16 +108,17 @@ export class SourceWatcher {
         this.#say(`${basename(file)} has changed: restart holdfast up to apply ${what}.`);
     }
     for (const [service, { files, error }] of [...this.#sources]) {
-      // A new file may be the import that was missing.
+      // After a failed check, any changed module triggers another, because it may be the import that was
+      // missing.
       const isCandidate = (file: string): boolean => error !== undefined && isModule(file);
       const cause = files.find((file) => changed.has(file)) ?? [...changed].find(isCandidate);
       if (cause === undefined || this.#options.isStopping()) continue;
-      // A file that failed before has to pass now, whichever file has changed.
+      // After a failed check, all files are checked again, not only the changed ones.
       const checked = await this.#inspect(service, error === undefined ? changed : new Set(files));
       if (checked.error === undefined) await this.#restart(service, displayPath(cause, this.#folder));
       else this.#say(`${service} is not restarted:\n${checked.error}`);
     }
-    // After the restarts, so that a new route leads to instances that serve it.
+    // Routes are updated after the restarts, so that a new route leads to instances that serve it.
     await this.#updateRoutes(changed);
   }
 
@@ -143,7 +144,7 @@ export class SourceWatcher {
   async #restart(service: string, file: string): Promise<void> {
     this.#say(`${file} has changed: restarting ${service}.`);
     const members = (this.#services.get(service) ?? []).filter(({ view }) => view.state !== 'stopped');
-    // Broken instances first, so that the last one that serves is never stopped before them.
+    // Unready instances restart first, so that the last ready one is never stopped before them.
     const isReady = ({ view }: SupervisedProcess): number => Number(view.state === 'ready');
     const ordered = members.toSorted((one, other) => isReady(one) - isReady(other));
     const failed = (await applyActionToAll(ordered, 'restart', this.#fleet.registry)).filter(

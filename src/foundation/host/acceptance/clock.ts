@@ -50,7 +50,7 @@ async function showsWallTime({ clock, until }: ClockStage): Promise<void> {
     fired = true;
   });
   await until(() => fired, 'the timer fires');
-  // The wall clock may be adjusted meanwhile, but not by this much.
+  // The wall clock may be adjusted during the test, so the bound is loose.
   expect(clock.wallMs() - startMs).toBeGreaterThan(25);
 }
 

@@ -134,7 +134,7 @@ export async function deliversPrefixOnBreak(stage: NetworkStage): Promise<void> 
   };
   writeAll(pair.client, bytes, { pieceBytes: 50_000, end: false });
   await stage.until(() => pair.client.closes && pair.server.closes, 'both sides are closed');
-  // The amount of data in the kernel buffers is unknown.
+  // Only a prefix is expected, because an unknown amount of data was lost in the kernel buffers.
   const received = pair.server.bytes();
   expect(received.byteLength).toBeGreaterThan(1_000_000);
   expectEqualBytes(received, bytes.subarray(0, received.byteLength));

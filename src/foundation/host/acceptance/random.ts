@@ -13,7 +13,7 @@ export function randomAcceptance(name: string, make: () => Random): void {
         expect(Number.isInteger(number) && number >= 0 && number < 2 ** 32).toBe(true);
         for (let bit = 0; bit < 32; bit++) set[bit] = (set[bit] ?? 0) + ((number >>> bit) & 1);
       }
-      // Eight standard deviations.
+      // The tolerance is eight standard deviations.
       for (const count of set) expect(Math.abs(count - draws / 2)).toBeLessThan(4 * Math.sqrt(draws));
     });
 

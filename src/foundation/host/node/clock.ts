@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-// The global `performance` is a getter, which would run on every read of the clock.
+// Imported because the global `performance` is a getter, which would run on every read of the clock.
 import { performance } from 'node:perf_hooks';
 import { Heap } from '../../std/index.ts';
 import type { Clock, Timer } from '../clock.ts';

@@ -56,7 +56,7 @@ export class NodeConnection implements Connection {
       this.#pass(0, () => handlers.opened?.());
     });
     socket.on('data', (buffer: Buffer) => {
-      // Not a Buffer, whose `slice` does not copy as users of a Uint8Array expect.
+      // Handlers get a plain Uint8Array, because a Buffer's `slice` does not copy as they would expect.
       const bytes = new Uint8Array(buffer.buffer, buffer.byteOffset, buffer.byteLength);
       this.#pass(bytes.byteLength, () => handlers.received(bytes));
       if (this.#inward.heldBytes > limits.connectionQueueBytesMax) socket.pause();

@@ -67,7 +67,8 @@ export class NodeDisk implements Disk {
     const flags = constants.O_RDONLY | (constants.O_DIRECTORY ?? 0);
     this.#act('nothing', done, (settle) =>
       open(path, flags, (error, descriptor) => {
-        // Windows syncs no folder, and may not open one; its file systems journal names themselves.
+        // Errors are ignored on Windows, which cannot sync a folder and may refuse to open one. Its file
+        // systems journal names themselves.
         const excused = process.platform === 'win32' && error?.code !== 'ENOENT';
         if (error !== null) {
           settle(excused ? null : error);

@@ -20,7 +20,7 @@ export function takeLock(path: string, done: Done<DiskLock>): void {
     let database: DatabaseSync | undefined;
     try {
       database = new DatabaseSync(path, { timeout: 0 });
-      // Otherwise the transaction creates a journal file, which fails on a full disk.
+      // The journal is kept in memory, because creating a journal file would fail on a full disk.
       database.exec('PRAGMA journal_mode = MEMORY');
       database.exec('BEGIN EXCLUSIVE');
     } catch (error) {

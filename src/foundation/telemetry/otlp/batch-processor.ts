@@ -128,7 +128,7 @@ export class BatchProcessor<Item> {
     if (this.#fresh.length > 0) this.#write();
     const batch = this.#retryBatch ?? this.#nextBatch();
     const texts = batch.rows.map(({ records }) => records);
-    // No telemetry error may crash the service.
+    // A rejection is caught, because no telemetry error may crash the service.
     const sent = await this.#options
       .send(texts, batch.key)
       .catch((): BatchSendResult => ({ outcome: 'refused' }));

@@ -78,7 +78,8 @@ export class OtlpEndpoint {
     } catch (error) {
       return { outcome: 'later', problem: describeError(error) };
     } finally {
-      // Any unsent bytes belong to a request that already has its response, or whose connection is closed.
+      // The buffer can be reused even with unsent bytes: their request already has its response, or its
+      // connection is closed.
       if (memory.length === limits.requestBytesKeptMax) this.#spare.push(memory);
     }
   }
@@ -107,7 +108,7 @@ export class OtlpEndpoint {
     return { outcome: 'later', problem, afterMs: Math.min(afterMs, limits.exportBackoffMaxMs) };
   }
 
-  /** A backend may quote the credentials that it refuses. */
+  /** Removes credentials from a backend's error message, which may quote those that it refused. */
   #redacted(message: string): string {
     const given = [this.#headers.authorization ?? '', ...Object.values(this.#target.headers)];
     const secrets = [

@@ -43,7 +43,7 @@ export function readExportTarget(variables: OtelVariables, signal: OtlpSignal): 
   const name = nameOf('ENDPOINT');
   const exporters = exportersOf(variables, signal);
   if (exporters?.includes('otlp') === false) return undefined;
-  // The specification's default applies only where OTLP was requested by name.
+  // The specification's default endpoint is used only if an exporter variable explicitly names `otlp`.
   const endpoint = variables.text(name) ?? (exporters && 'http://localhost:4318');
   if (endpoint === undefined) return undefined;
   if (!/^https?:$/.test(URL.parse(endpoint)?.protocol ?? '')) {

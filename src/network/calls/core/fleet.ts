@@ -117,7 +117,7 @@ export class InstanceSelector {
   /** The instance for the next attempt: `busy` when those left are full, undefined when none is left. */
   choose(call: SelectionCriteria, nowMs: number): Endpoint | 'busy' | undefined {
     this.#skipped = this.#ejected;
-    // A call that has failed once, or is late, needs an instance that is known to be healthy.
+    // Only a first attempt may probe an ejected instance. A retry needs one that is known to be healthy.
     const mayProbe = this.#ejected.length > 0 && call.tried === undefined;
     const probed = mayProbe ? this.#probedBy(call, nowMs) : undefined;
     if (probed !== undefined) return probed;
@@ -180,7 +180,10 @@ export class InstanceSelector {
     return sumOutcomeCounts(peers, nowMs);
   }
 
-  /** A whole zone can become unhealthy, which comparing its instances with each other cannot detect. */
+  /**
+   * Suspends the preference for the local zone if most calls to it fail. Comparing its instances with each
+   * other cannot detect that.
+   */
   #judgeZone(nowMs: number): void {
     if (this.#preferred.length === this.#usable.length) return;
     const { good, bad } = sumOutcomeCounts(this.#preferred, nowMs);
@@ -267,7 +270,8 @@ export class InstanceSelector {
     const free = (reachable.length > 0 ? reachable : left).filter((each) => this.#hasRoom(each, call));
     if (free.length === 0) return 'busy';
     if (reachable.length === 0) this.chosenBy = 'last-resort';
-    // A call that failed in the local zone has a better chance in another.
+    // A retry does not prefer the local zone, because a call that failed there has a better chance in
+    // another.
     const isNearGood = call.tried === undefined && nowMs >= this.#ignoreZoneUntilMs;
     const near = isNearGood ? free.filter((endpoint) => this.#preferred.includes(endpoint)) : [];
     return this.#chosen(this.#balancer.pick(near.length > 0 ? near : free, nowMs, call.terms.key), nowMs);

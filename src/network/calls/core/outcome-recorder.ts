@@ -62,7 +62,7 @@ export class OutcomeRecorder {
   /** Records an attempt that took longer than the service's responses normally do. */
   timedOut(attempt: Attempt<unknown>, nowMs: number): void {
     if (isStale(attempt)) return;
-    // The service may have become slower as a whole.
+    // The wait is recorded as a latency sample, because the whole service may have become slower.
     if (!attempt.isResponding) this.#attemptTimeout.answered(nowMs - attempt.sentAtMs, nowMs);
     attempt.endpoint.silent(attempt.sentAtMs, nowMs);
     this.#recordFailure(attempt, 'it did not respond in time', nowMs);
@@ -74,7 +74,7 @@ export class OutcomeRecorder {
     const isSilent = this.#isSilent(attempt, why, nowMs);
     if (isStale(attempt)) return isSilent;
     const { call, endpoint } = attempt;
-    // A hedged call must not hide an instance that hangs.
+    // Losing to a hedged attempt counts as a failure, so that hedging cannot hide an instance that hangs.
     if (why === 'beaten' && attempt.number === 1 && !attempt.isProbe) endpoint.failed(nowMs);
     if (isSilent) {
       this.timedOut(attempt, nowMs);
@@ -147,7 +147,7 @@ export class OutcomeRecorder {
     if (isEcho) return;
     const saysNothing = call.terms.isStream === true || attempt.isResponding;
     const waitedMs = saysNothing ? 0 : nowMs - attempt.sentAtMs;
-    // A fast failure says nothing about the latency of real responses.
+    // A failure can only raise the latency estimate, because a fast one says nothing about real responses.
     if (waitedMs > endpoint.latency.at(nowMs)) endpoint.latency.sample(waitedMs, nowMs);
     endpoint.failed(nowMs);
     endpoint.recent.record(false, attempt.sentAtMs, nowMs);

@@ -6,7 +6,7 @@ export interface OutcomeCounts {
   readonly bad: number;
 }
 
-/** A small prior makes peers without samples count as healthy. */
+/** Adds a small statistical prior, so that peers without samples count as healthy. */
 const withPrior = ({ good, bad }: OutcomeCounts): OutcomeCounts => ({
   good: good + limits.peersGoodPrior,
   bad: bad + limits.peersBadPrior,
@@ -49,7 +49,7 @@ export function sumOutcomeCounts(endpoints: readonly Endpoint[], nowMs: number):
   return { good, bad };
 }
 
-/** A cheap check that usually avoids the comparison with peers. */
+/** Whether an instance may be an outlier. This cheap check usually avoids the comparison with peers. */
 export function isPossibleOutlier({ recent, silences }: Endpoint): boolean {
   return (
     recent.badInARow >= limits.failuresInARow ||

@@ -16,7 +16,9 @@ export function mayRetry(outcome: Outcome, terms: CallTerms): boolean {
 
 const gatewayTimeoutStatus = 504;
 
-/** After a timeout, at this hop or a later one, the work may still be going on. */
+/**
+ * Whether the attempt timed out, at this hop or a later one, in which case its work may still be going on.
+ */
 function isTimeout(outcome: Outcome): boolean {
   if (outcome.type === 'failed') return outcome.error.code === 'deadline_exceeded';
   return outcome.status === gatewayTimeoutStatus;

@@ -219,7 +219,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     const ceilingMs = Math.min(limits.backoffMaxMs, limits.backoffBaseMs * 2 ** call.attempts);
     call.resumeAtMs = nowMs + this.#prng.fraction() * ceilingMs;
     if (call.resumeAtMs < call.deadlineMs) return this.#wait(call);
-    // Waiting for the deadline would gain nothing.
+    // The backoff would outlast the deadline, so the call ends now.
     return this.#deliverOrFail(call, deadlineExceededError(this.#service, call));
   }
 

@@ -91,7 +91,10 @@ export class AttemptTarget implements Target {
     this.#driver.settled(this.#attempt, outcome);
   }
 
-  /** After a resend, this attempt also stands for the request whose connection was lost. */
+  /**
+   * Returns the other attempts that may have made the write. After a resend that includes this one, whose
+   * first request may have been executed.
+   */
   #otherWrites(): readonly Target[] {
     const { possibleWrites = [] } = this.#attempt.call.token;
     return [...possibleWrites].filter((target) => target !== this || this.#resends > 0);
@@ -101,7 +104,8 @@ export class AttemptTarget implements Target {
 function hadNoEffect(outcome: Outcome): boolean {
   if (outcome.type === 'failed') return outcome.isInconclusiveRefusal || !outcome.error.mayHaveExecuted;
 
-  // A 503 without Retry-After may come from a call that the handler made after its write.
+  // Only a 503 with Retry-After counts as load shedding. One without may come from a call that the handler
+  // made after its write.
   const wasShed = outcome.verdict === 'overloaded' && outcome.retryAfterMs !== undefined;
   return wasShed || outcome.verdict === 'limited';
 }

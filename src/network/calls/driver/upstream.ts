@@ -100,7 +100,7 @@ export class UpstreamDriver implements Upstream {
     const call = new Call(exchange, nowMs, nowMs + options.timeoutMs, options);
     exchange.context = options.context;
     const inheritedMs = options.context?.deadlineMs;
-    // The timeout was derived from an earlier reading of the clock, so the two are not exactly equal.
+    // Allows 1 ms of difference, because the timeout was derived from an earlier reading of the clock.
     if (inheritedMs !== undefined && call.deadlineMs > inheritedMs - 1)
       call.inheritedDeadlineMs = inheritedMs;
     if (options.signal !== undefined && !this.#cancelOnAbort(options.signal, exchange, call)) return call;

@@ -83,7 +83,7 @@ export class StreamExchange extends Exchange {
     this.#end(error);
   }
 
-  /** A first message counts as a response, however the stream ended. */
+  /** Returns the attempt's outcome. A first message counts as a response, however the stream ended. */
   #outcome(error: HoldfastError | undefined, hasResponded: boolean): Outcome {
     if (error === undefined) return { type: 'answered', verdict: 'ok', status: 0 };
     if (!error.answered && !hasResponded) return { type: 'failed', error };

@@ -92,7 +92,9 @@ class UnaryAttempt implements Sending, CallSink {
     this.#target.settled(this.#outcome(error ?? new HoldfastError('internal', text, { answered: true })));
   }
 
-  /** An error with a status is the instance's response; one without is a transport failure. */
+  /**
+   * Classifies an error. One with a status is the instance's response; one without is a transport failure.
+   */
   #outcome(error: HoldfastError): Outcome {
     if (!error.answered) return { type: 'failed', error };
     this.error = error;

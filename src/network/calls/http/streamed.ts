@@ -68,7 +68,8 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
       attempt.discard();
       return;
     }
-    // The core ended the call at the headers. The body of a failure response gets the remaining time.
+    // The core ended the call when the headers arrived, so this timer applies the remaining deadline to the
+    // body.
     const { deadlineMs, service } = this.request;
     this.#deadline = this.clock.setTimer(Math.max(0, deadlineMs - this.clock.nowMs()), () => {
       const text = `${service} did not end its response in time.`;

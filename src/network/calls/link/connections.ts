@@ -34,8 +34,8 @@ export class LinkConnections {
     if (connection === undefined) return undefined;
     const { link } = connection;
     if (link.peer === undefined || link.silent || this.#draining.has(link)) return undefined;
-    // Another process now has the address. An HTTP request names its target service, so a wrong one refuses
-    // it.
+    // The link leads to another process that has taken over the address. HTTP is used instead, because its
+    // requests name their target service, and a different service refuses them.
     if (isRegistered(instance) && link.peer.session !== instance.incarnation) return undefined;
     connection.inFlight += 1;
     return connection;

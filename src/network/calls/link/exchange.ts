@@ -69,7 +69,7 @@ class LinkAttempt implements Sending {
     const { connections, http, terms } = exchange;
     const body = (http.request.body ?? '') as string;
     const isSmall = body.length + http.path.length + (terms.user?.length ?? 0) <= linkRequestBytesMax;
-    // A key that is not valid in a header goes over HTTP, which reports the error.
+    // A call whose idempotency key is not a valid header value goes over HTTP, which reports the error.
     const key = terms.idempotencyKey;
     const connection =
       isSmall && (key === undefined || /^[!-~]+$/.test(key))
@@ -86,7 +86,8 @@ class LinkAttempt implements Sending {
       `${terms.route}\n${http.path}\n${timeoutMs}\n${attempt > 1 ? attempt : ''}\n` +
       `${formatTraceparent(trace, target.spanId)}\n${trace.state ?? ''}\n${terms.user ?? ''}\n${body}` +
       (key === undefined ? '' : `\n${key}`);
-    // The call has its own deadline. The link's slot is freed by the response, or when the link goes down.
+    // The link request has no timeout, because the call has its own deadline. Its slot is freed by the
+    // response, or when the link goes down.
     connection.link.request(linkKinds.call, Buffer.from(text), Number.POSITIVE_INFINITY, (outcome) => {
       connections.release(connection);
       if (!this.#isAborted) this.#settle(outcome);

@@ -43,7 +43,10 @@ export type LinkRequestLines = [
 /** A larger request uses HTTP, so that it does not delay the calls behind it. */
 export const linkRequestBytesMax = 64 * 1024;
 
-/** Deadlines and breakers detect a failed instance, so a link outlasts a long pause of its peer. */
+/**
+ * The limits of links that carry calls. They tolerate a long pause of the peer, because deadlines and circuit
+ * breakers already detect a failed instance.
+ */
 export const callLinkLimits = {
   heartbeatMs: 1_000,
   silenceMs: 2_500,

@@ -63,7 +63,7 @@ export function createRegistryClient(options: RegistryClientOptions): RegistryCl
     checkOpen(closed);
     const known = watches.get(service) ?? new ServiceWatch({ service, ...watching });
     watches.set(service, known);
-    // The wrapper has its own identity, so the same listener can watch twice.
+    // Each watch gets its own wrapper function, so that the same listener can be registered twice.
     const listening = (view: DiscoveryView) => listener(view);
     known.add(listening);
     return () => {

@@ -112,7 +112,7 @@ export class ServiceWatch {
   }
 }
 
-/** The frames in a chunk, or what is wrong with it. */
+/** Returns the frames in a chunk, or an error message if it is malformed. */
 function framesOf(parser: SseParser, chunk: Uint8Array): readonly WatchFrame[] | string {
   try {
     return parser

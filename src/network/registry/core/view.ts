@@ -8,7 +8,7 @@ import { backoffMs } from './backoff.ts';
 import { KnownInstances } from './known-list.ts';
 import type { ViewEffect, ViewEvent } from './view-events.ts';
 
-/** Moments at which something is due; undefined when nothing is. */
+/** The watch's deadlines. Each is undefined while it does not apply. */
 interface Due {
   /** The stream must have opened, or delivered a frame, within this time. */
   silenceMs?: number | undefined;

@@ -131,7 +131,7 @@ function secretsContainer(
 ): ComposeService {
   const shares = parts.flatMap(({ secrets = {} }) => Object.entries(secrets));
   return {
-    // The one image is built here, since every other container waits for this one.
+    // The shared image is built by this container, since every other container waits for it.
     build,
     image,
     pull_policy: 'never',

@@ -24,7 +24,10 @@ export const bashCommand = (script: string): string[] => [
   escapeForCompose(script.trimStart()),
 ];
 
-/** One string, because podman 4.3 splits the arguments of `CMD` at spaces and so runs only the first word. */
+/**
+ * Returns a health check as one shell string, because podman 4.3 splits the arguments of `CMD` at spaces and
+ * runs only the first word.
+ */
 export const healthcheck = (script: string): object => ({
   test: ['CMD-SHELL', escapeForCompose(`bash -euc '${script.trim().replaceAll("'", `'\\''`)}'`)],
   interval: '5s',

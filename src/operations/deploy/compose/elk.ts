@@ -2,7 +2,10 @@ import type { ProcessSpec } from '../../topology/index.ts';
 import { containerImages } from '../limits.ts';
 import { bashCommand, type ComposeFragment, healthcheck } from './container.ts';
 
-/** curl retries instead of relying on a health check, whose failure would fail `docker compose up`. */
+/**
+ * This script retries with curl instead of relying on a health check, whose failure would fail
+ * `docker compose up`.
+ */
 const send = `cd /elk
 send() { curl -sS --fail-with-body --retry 120 --retry-delay 5 --retry-all-errors "$@"; echo; }`;
 
@@ -17,13 +20,16 @@ send -H 'kbn-xsrf: true' -F file=@kibana-dashboard.ndjson \\
   'http://kibana:5601/api/saved_objects/_import?overwrite=true'
 `;
 
-/** The first index must be created with the template. */
+/** Starts Logstash only once the index template exists, so that the first index is created with it. */
 const startLogstash = `
 until curl -sf -o /dev/null http://elasticsearch:9200/_index_template/holdfast-logs; do sleep 2; done
 exec /usr/local/bin/docker-entrypoint
 `;
 
-/** Compose cannot set a variable by profile, so the collector starts shipping once `logstash` resolves. */
+/**
+ * Returns the collector's variables for Logstash. Compose cannot set a variable by profile, so shipping
+ * starts once the name `logstash` resolves.
+ */
 export function logstashVariables({ env, deploy }: ProcessSpec): Record<string, string> {
   const hasOwn = env.LOGSTASH_URL ?? deploy?.env?.LOGSTASH_URL ?? deploy?.secrets?.includes('LOGSTASH_URL');
   return hasOwn ? {} : { LOGSTASH_URL: 'http://logstash.:8080', LOGSTASH_OPTIONAL: 'true' };
@@ -68,7 +74,7 @@ export function elkFragment(): ComposeFragment {
       image: containerImages.logstash,
       ...optional(),
       entrypoint: bashCommand(startLogstash),
-      // The collector does not send again what Logstash has accepted, so its queue is on disk.
+      // Logstash's queue is kept on disk, because the collector does not resend what Logstash has accepted.
       environment: { LS_JAVA_OPTS: '-Xms256m -Xmx256m', QUEUE_TYPE: 'persisted' },
       volumes: [
         './deploy/elk/logstash.conf:/usr/share/logstash/pipeline/logstash.conf:ro',

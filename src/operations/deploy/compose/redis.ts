@@ -12,7 +12,10 @@ import {
 export const redisClusterNodes = [1, 2, 3, 4, 5, 6].map((number) => `redis-${number}`);
 export const registryRedisNode = 'registry-redis';
 
-/** Write access to the registry's Redis allows registering as any service, so it has its own password. */
+/**
+ * Returns the name of the password secret. The registry's Redis has its own, because write access to it
+ * allows registering as any service.
+ */
 export const redisPassword = (nodes: readonly string[]): string =>
   nodes.includes(registryRedisNode) ? 'registry-redis-password' : 'redis-password';
 
@@ -92,7 +95,7 @@ export function redisClusterFragment(): ComposeFragment {
   };
 }
 
-/** The registry needs one Redis that never evicts keys. */
+/** Returns the registry's own Redis container, because it needs a single server that never evicts keys. */
 export function registryRedisFragment(): ComposeFragment {
   const settings = server(serve(['appendonly yes']), 'ping | grep -q PONG');
   return {

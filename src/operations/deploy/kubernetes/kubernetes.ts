@@ -101,7 +101,7 @@ function objectsOf(workload: Workload, options: PodOptions): object[] {
       resources: { requests: { storage: `${volumeGiB}Gi` } },
     };
     return [
-      // Replicas have to find each other before any of them is ready.
+      // Unready pods are published too, because replicas have to find each other before any of them is ready.
       object('v1', 'Service', { clusterIP: 'None', publishNotReadyAddresses: true, ...service }),
       object('apps/v1', 'StatefulSet', {
         ...{ serviceName: name, replicas, podManagementPolicy: 'Parallel', minReadySeconds: 10, selector },
@@ -115,7 +115,7 @@ function objectsOf(workload: Workload, options: PodOptions): object[] {
   const isScaled = most > replicas;
   const strategy = { rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } };
   return [
-    // Callers find the instances of a service in the registry.
+    // An application service needs no Kubernetes Service, because callers find its instances in the registry.
     ...(spec.role === 'service' ? [] : [object('v1', 'Service', service)]),
     // An autoscaled Deployment omits `replicas`, or every apply would undo the autoscaler's work.
     object('apps/v1', 'Deployment', { ...(!isScaled && { replicas }), strategy, selector, template }),

@@ -3,7 +3,10 @@ import type { Deployment, Workload } from '../plan.ts';
 import type { Ingress, KubernetesOptions } from './options.ts';
 import { labelsOf, projectLabel } from './pod.ts';
 
-/** Pods accept connections from the project's pods, from the scraper, and on the gateway from its clients. */
+/**
+ * Returns the network policies. Pods accept connections from the project's pods and from Prometheus, and the
+ * gateway also from its clients.
+ */
 export function networkPoliciesOf({ name, workloads }: Deployment, options: KubernetesOptions): object[] {
   const { ingress, prometheusNamespace } = options;
   const members = { matchLabels: { [projectLabel]: name } };

@@ -42,7 +42,10 @@ export function certificatesOf(deployment: Deployment, options: KubernetesOption
   }));
 }
 
-/** Prometheus gets the metrics token and the CA, and neither the cluster key nor a certificate. */
+/**
+ * Returns the PodMonitor. Prometheus gets the metrics token and the CA, but neither the cluster key nor a
+ * certificate.
+ */
 export function podMonitorOf(deployment: Deployment, options: KubernetesOptions): object {
   const { name, workloads } = deployment;
   const authority = tlsSecretOf(must(workloads[0], 'a workload'), deployment, options);
@@ -57,7 +60,7 @@ export function podMonitorOf(deployment: Deployment, options: KubernetesOptions)
     // The alerts and the dashboard group by this label.
     relabelings: [{ sourceLabels: ['__meta_kubernetes_pod_container_name'], targetLabel: 'service' }],
   };
-  // A `command` service has none of Holdfast's endpoints.
+  // `command` services are not scraped, because they have none of Holdfast's endpoints.
   const values = workloads.flatMap((each) => (each.spec.program?.command === undefined ? each.name : []));
   const selector = {
     matchLabels: { [projectLabel]: name },

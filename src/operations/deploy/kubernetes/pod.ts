@@ -71,8 +71,8 @@ export function podTemplate(workload: Workload, options: PodOptions): object {
 }
 
 /**
- * The scheduler ignores all of a pod's spread constraints on a node that lacks the label of one. Nodes need
- * not have a zone, so zones are spread by anti-affinity.
+ * Spreads pods over nodes and zones. Zones use anti-affinity, because nodes need not have a zone label, and
+ * the scheduler ignores all spread constraints on a node that lacks the label of one.
  */
 function spreadOf(matchLabels: Record<string, string>): object {
   const labelSelector = { matchLabels };
@@ -107,7 +107,8 @@ function containerOf(workload: Workload, options: PodOptions): object {
       requests: { cpu: `${Math.round(cpu * 1_000)}m`, memory: `${memoryMiB}Mi` },
       limits: { memory: `${memoryMiB}Mi` },
     },
-    // A store opens its port only after it has replayed its journal or run its migrations.
+    // The startup probe is generous, because a store opens its port only after replaying its journal or
+    // running its migrations.
     startupProbe: { ...alive, periodSeconds: 2, failureThreshold: 300 },
     readinessProbe: { ...ready, periodSeconds: 2, timeoutSeconds: 2 },
     livenessProbe: { ...alive, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 },
@@ -158,6 +159,9 @@ function variablesOf(workload: Workload, { project, tlsSecret, ingress }: PodOpt
   ];
 }
 
-/** A pod's address is not known in advance, so there the network policy decides who counts as a proxy. */
+/**
+ * Returns the proxy addresses to trust. Those of pods are not known in advance, so then all are trusted, and
+ * the network policy restricts who can connect.
+ */
 const trustedPeersOf = ({ proxies }: Ingress): string =>
   'cidrs' in proxies ? proxies.cidrs.join() : '0.0.0.0/0,::/0';

@@ -128,7 +128,7 @@ const contents = {
     add(process.execPath, '/bin/node');
     copy(dirname(dirname(fs.realpathSync(locate('npm')))), '/usr/lib/npm');
     fs.symlinkSync('/usr/lib/npm/bin/npm-cli.js', `${root}/bin/npm`);
-    // Native addons are linked to these.
+    // Native addons link against these libraries.
     for (const library of fs.globSync('/lib/*-linux-gnu/lib{rt,util}.so.1')) copy(library);
     copy('/sbin/ldconfig', '/bin/ldconfig');
     fs.mkdirSync(`${root}/etc`);

@@ -35,7 +35,7 @@ export class BackgroundWriters {
       },
       // An account and a chat, which are in two databases of PostgreSQL.
       async barbershop() {
-        // Hashing a password is costly.
+        // This writer pauses longer, because each sign-up hashes a password, which is slow.
         await setTimeout(4 * restMs);
         const name = `c${randomUUID().slice(0, 8)}`;
         const customer = await visit.join(name);

@@ -94,7 +94,7 @@ function compareTable(subject: string, old: SqlTable, current: SqlTable | undefi
     return [
       breakingChange(id, 'It is dropped or renamed, and old instances may still use it.', removeLater),
     ];
-  // A view in place of a table has columns that are not known.
+  // If a view has replaced the table, its columns are unknown and cannot be compared.
   if (current.columns.size === 0) return [];
 
   // A renamed column is reported under its old name.

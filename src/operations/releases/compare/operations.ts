@@ -4,7 +4,7 @@ import { compareValues } from './values.ts';
 
 const addBeside = 'Keep the operation as it was, and add a new one beside it.';
 
-/** The names of path parameters are not on the wire. */
+/** Returns the route without the names of its path parameters, which requests do not carry. */
 const routeOf = ({ route }: DeclaredOperation): string => route.replaceAll(/:\w+/g, ':');
 
 export function compareOperations(

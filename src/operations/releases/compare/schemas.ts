@@ -183,7 +183,7 @@ function tighterBounds(written: JsonSchema, accepted: JsonSchema): string[] {
     return written[keyword] === demand;
   };
 
-  // A format comes with a long pattern.
+  // If there is a format, it is reported instead of the long pattern that accompanies it.
   const textRule = accepted.format === undefined ? 'pattern' : 'format';
   return [...lowerBounds, ...upperBounds, 'multipleOf', textRule]
     .filter((keyword) => accepted[keyword] !== undefined && !isImplied(keyword))

@@ -25,7 +25,7 @@ export type SqlTables = Map<string, SqlTable>;
 const columnOption =
   / (?=(?:not null|null|default|primary|unique|references|check|constraint|generated|collate|as|using)\b)/;
 const tableConstraint = /^(?:constraint \S+ )?((?:primary key|unique|check|foreign key|exclude)\b.*)/;
-/** A name may have a schema before it. */
+/** Matches a table name, with an optional schema prefix. */
 const name = String.raw`(?:\S+ \. )?(\S+)`;
 const statements = {
   create: new RegExp(
@@ -41,12 +41,13 @@ export function applyStatements(tables: SqlTables, sql: string): void {
     .filter((token) => token !== '`')
     .map(normalize)
     .join(' ')
-    // SQLite may quote a name in brackets. Those of an array type are empty, or have a number.
+    // Removes the brackets in which SQLite may quote a name. Those of an array type are empty or hold a
+    // number, and stay.
     .replaceAll(/\[ ([a-z_]\S*) \]/g, '$1');
   for (const statement of words.split(' ; ')) apply(tables, statement);
 }
 
-/** Leaves no space, and so no keyword or separator, inside a token. */
+/** Normalises an SQL token so that it contains no space, and hence no keyword or separator. */
 function normalize(token: string): string {
   const isQuotedName = token.startsWith('"');
   const text = isQuotedName ? token.slice(1, -1) : token;
@@ -107,7 +108,8 @@ function define({ columns, constraints }: SqlTable, definition: string): void {
   if (columns.has(column)) return;
   const rest = ` ${words.join(' ')}`;
   const type = rest.split(columnOption)[0]?.trim() ?? '';
-  // A condition and the action of a foreign key may contain the same words.
+  // Ignores CHECK conditions and a foreign key's SET DEFAULT, which contain the same keywords as column
+  // options.
   const options = outsideParentheses(words).replaceAll('set default', '');
   const isKey = type === '{ id }' || /\bprimary key\b/.test(options);
   const isGenerated = type === '{ id }' || type.endsWith('serial') || (isKey && type === 'integer');

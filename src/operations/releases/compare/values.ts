@@ -32,7 +32,7 @@ const flows = {
     severities: { ...validated, ignored: 'warning' },
     remedies: { absent: optionalField, other: 'Accept the old form too, until no caller sends it.' },
   },
-  /** Callers do not validate a response. */
+  /** Only a missing field or another type breaks a response, because callers do not validate it. */
   response: {
     writer: 'the new release',
     reader: 'an old caller',
@@ -59,7 +59,10 @@ const flows = {
       other: 'Send the new form only in a later release, when every instance accepts it.',
     },
   },
-  /** A saga's values are not validated again, so only what its code relies on counts. */
+  /**
+   * A saga's stored values are not validated again, so only the changes that its code would notice are
+   * breaking.
+   */
   sagaValue: {
     writer: 'a saga in flight',
     reader: 'the new release',

@@ -106,7 +106,7 @@ function withChildren(sagas: readonly TransactionDefinition[]): TransactionDefin
 
 type Step = TransactionDefinition['steps'][number];
 
-/** A saga stores what its schemas return. */
+/** Describes a saga by the output types of its schemas, because those are the values that it stores. */
 function describeSaga({ schema, steps }: TransactionDefinition): DeclaredSaga {
   const described = steps.map((step) => [step.name, describeStep(step)]);
   return { input: describeSchema(schema, 'output'), steps: Object.fromEntries(described) };

@@ -41,7 +41,7 @@ export async function readRelease(
   const services = new Map(specs.map((spec) => [spec.service, spec]));
 
   const declared = new Map<string, DeclaredService>();
-  // The readers share this iterator.
+  // The concurrent `readNext` loops share this iterator, so that each service is read once.
   const pending = [...services.values()].filter(({ program }) => program?.command === undefined).values();
   const readNext = async (): Promise<void> => {
     for (const spec of pending)

@@ -49,7 +49,8 @@ export function countProtobufValues(
 }
 
 /**
- * The codec follows the schema and ignores the wire type, so it could decode messages that were not counted.
+ * Rejects a field with the wrong wire type. The protobuf decoder ignores wire types, so it could otherwise
+ * decode messages that were not counted.
  */
 function checkWireType(field: DescField, wireType: WireType): void {
   const isPacked = field.fieldKind === 'list' && wireType === WireType.LengthDelimited;

@@ -14,7 +14,7 @@ export interface StoredAttribute {
 }
 
 export function toStoredAttribute(name: string, value: JsonAttribute): StoredAttribute {
-  // A longer text makes its record too large, so nothing will search for it.
+  // The text is truncated, because a longer one makes its record too large to be stored anyway.
   const text = attributeTextOf(value).slice(0, limits.recordCharsMax);
   return {
     json: `${boundedJson(name)}:${boundedJson(value)}`,

@@ -77,7 +77,7 @@ function readLog(
   let spanId: Buffer | null = null;
   const fields: StoredAttribute[] = [];
 
-  // A character takes at most four bytes.
+  // Rejects a record that must exceed the character limit, since a character takes at most four bytes.
   if (end - reader.pos > 4 * limits.recordCharsMax) return 'too-large';
   while (reader.pos < end) {
     const [field, wireType] = reader.tag();

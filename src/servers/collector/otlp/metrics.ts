@@ -60,7 +60,8 @@ function chargePoints({ resourceMetrics }: ExportMetricsServiceRequest, budget: 
       const points = data.value?.dataPoints ?? [];
       if (points.length === 0) continue;
       budget.addRecords(points.length);
-      // Name and unit are part of the key that each point's series is looked up by.
+      // Name and unit are charged for every point, because they are part of the key by which its series is
+      // looked up.
       budget.addChars(points.length * boundedJson([name, unit]).length);
       for (const point of points) {
         for (const list of 'zeroCount' in point ? [point.positive, point.negative] : [point]) {

@@ -135,7 +135,10 @@ export class TelemetryFileReader {
   }
 }
 
-/** Numbers would be bound as floats, for which SQLite uses float division and does not narrow the search. */
+/**
+ * Converts an integer to a bigint. A number would be bound as a float, for which SQLite uses float division
+ * and does not narrow the search.
+ */
 function exact(value: SQLInputValue): SQLInputValue {
   return typeof value === 'number' && Number.isInteger(value) ? BigInt(value) : value;
 }

@@ -14,7 +14,7 @@ export interface SearchTerm {
 
 /** Throws `invalid_argument` if the search has only exclusions, or too many terms. */
 export function parseSearchTerms(text: string): SearchTerm[] {
-  // SQLite would read no further than a NUL.
+  // NUL characters are replaced, because SQLite would stop reading the query at one.
   const terms = [...text.replaceAll('\0', ' ').matchAll(/(-?)(?:"([^"]*)"?|([^\s"]+))(\*?)/g)].map(
     ([, minus, quoted, plain = '', star]) => ({
       text: (quoted ?? plain).replace(/\*$/, ''),

@@ -11,7 +11,8 @@ export function ecsDocument(
 ) {
   const { error = fields['exception.message'], stack = fields['exception.stacktrace'], ...others } = fields;
   const durationNs = Math.round(Number(others.latency_ms ?? others.duration_ms) * 1e6);
-  // A dot would make an object of a label, and Elasticsearch refuses a blank name.
+  // Label names are sanitised: in Elasticsearch a dot would create a nested object, and a blank name is
+  // refused.
   const labels = Object.entries(others).map(([name, value]) => [
     name.replace(/[.\s]|^$/g, '_'),
     textOf(value),

@@ -3,7 +3,10 @@
  * and frees the space at once.
  */
 
-/** Kept in `user_version`. Files of another version are left alone until they are too old. */
+/**
+ * The schema version, stored in SQLite's `user_version`. Files of another version are left alone until they
+ * expire.
+ */
 export const schemaVersion = 2;
 
 export const telemetrySchemaSql = `

@@ -204,11 +204,11 @@ function idOf(
 ): number | RejectionReason {
   const text = JSON.stringify(values);
   if (text.length > limits.recordCharsMax) return 'too-large';
-  // Keys stay in memory for as long as the slice is open.
+  // A long key is hashed, because keys stay in memory for as long as the slice is open.
   const key = text.length > limits.knownKeyCharsMax ? hash('sha256', text, 'base64') : text;
   const found = known.get(key);
   if (found !== undefined) return found;
-  // At the limit, the row may still be one that already exists.
+  // The insert returns nothing at the limit, but the row may already exist.
   const row = (add.get(...values) ?? find.get(...values)) as { readonly id: number } | undefined;
   if (row === undefined) return tooMany;
   known.set(key, row.id);

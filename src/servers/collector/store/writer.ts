@@ -141,7 +141,7 @@ export class TelemetryWriter {
     }
   }
 
-  /** The oldest slice ends where the next one starts. */
+  /** Returns the end time of the oldest slice, which is where the next one starts. */
   #endOfOldest(nowMs: number): number {
     const [, second = this.#slice?.startMs ?? nowMs] = this.#closed.keys();
     return second;

@@ -62,7 +62,7 @@ export class TailStreams {
       return;
     }
     response.end(formatEvent('end', { why }));
-    // Frees the memory of a client that still does not read.
+    // Destroys the response later, to free its memory if the client still does not read.
     this.#clock.setTimer(limits.keepAliveMs, () => response.destroy());
   }
 
@@ -70,7 +70,9 @@ export class TailStreams {
     if (this.#open.delete(tail)) void this.#store.request({ kind: 'tail', tail, filter: undefined });
   }
 
-  /** Proxies close idle connections, and only a write detects a dead client. */
+  /**
+   * Schedules keep-alives, because proxies close idle connections, and only a write detects a dead client.
+   */
   #scheduleKeepAlive(): void {
     this.#keepAlive = this.#clock.setTimer(limits.keepAliveMs, () => {
       for (const response of this.#open.values()) if (response.headersSent) response.write(':\n\n');

@@ -43,7 +43,9 @@ const statesOf = ({ instances }: ConsoleTables): string =>
     .map(({ instance, state, doubts }) => `${instance} ${state} ${doubts.length}`)
     .join();
 
-/** Rows are small and always serialise in the same order, so their JSON can be compared. */
+/**
+ * Compares two rows by their JSON, which works because they are small and always serialise in the same order.
+ */
 function isSame(row: unknown, before: unknown): boolean {
   return row === before || (before !== undefined && JSON.stringify(row) === JSON.stringify(before));
 }

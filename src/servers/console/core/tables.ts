@@ -118,7 +118,7 @@ function instanceRow(
 function concernIn({ caller, atMs, endpoint }: CallerView): CallerWarning | undefined {
   const { use, breaker, why, nextProbeInMs } = endpoint;
   if (use === 'preferred' || use === 'reserve') return undefined;
-  // Half a second is precise enough, and keeps the row unchanged in between.
+  // The time is rounded to half a second, so that the row does not change at every poll.
   const probeAtMs = nextProbeInMs === undefined ? null : Math.round((atMs + nextProbeInMs) / 500) * 500;
   return {
     caller,

@@ -71,7 +71,7 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
           disabled={!live}
           onChange={({ target }) => {
             const wanted = Number(target.value);
-            // The current time advances during a drag.
+            // The last step counts as live, because the current time advances during a drag.
             displayedTimeMs.set(wanted > toMs - stepMs ? undefined : wanted);
           }}
         />

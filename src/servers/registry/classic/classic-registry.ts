@@ -113,7 +113,7 @@ export class ClassicRegistry {
    * listed, the incarnation must match. Returns whether probing was stopped.
    */
   async end(service: string, id: string, incarnation: string): Promise<boolean | StorageFailure> {
-    // Another registry may have enrolled it a moment ago.
+    // An unknown id may still be a classic registration that another registry stored a moment ago.
     if (!this.#enrolled.has(id) && !mayBeClassicRegistrationId(service, id)) return false;
     const ended = this.#changes.run(() => this.#end(service, id, incarnation));
     return (await ended) ?? { result: 'failed', noRoom: false, why: 'too many changes wait' };
@@ -220,7 +220,8 @@ export class ClassicRegistry {
     else if (outcome.result === 'fenced' && outcome.by !== undefined) {
       await this.#giveUp(enrolled, describeListingRefusal(outcome));
     } else {
-      // It was removed through another registry, or the store is full. The next successful probe retries.
+      // The instance was removed through another registry, or the store is full. The next successful probe
+      // retries.
       enrolled.incarnation = undefined;
       this.#setStanding(enrolled, 'refused', describeListingRefusal(outcome));
     }
@@ -235,7 +236,7 @@ export class ClassicRegistry {
     await this.#changes.run(() => this.#refresh());
     const listed = await findListing(this.#store, enrolment);
     if (listed === unreadableStoreResult || !this.#isCurrent(enrolled)) return false;
-    // It failed again in the meantime.
+    // The instance has failed its probes again in the meantime.
     if (!this.#probing.isListed(enrolment.id)) return false;
     const isOurs = listed !== undefined && isProbed(listed, enrolment);
     enrolled.incarnation = isOurs ? listed.incarnation : newIncarnation(this.#host);

@@ -32,7 +32,7 @@ export class RedisNode {
         this.#attempted.resolve();
       });
       client.on('ready', () => this.#attempted.resolve());
-      // A socket that was still connecting survives `destroy`.
+      // A socket that was still connecting survives `destroy`, so it is destroyed again once it connects.
       client.on('connect', () => this.#isClosed && client.destroy());
       client.connect().catch(() => {});
       return client as RedisClientType;
@@ -60,7 +60,7 @@ export class RedisNode {
       const why = this.#lastError?.message || 'not connected';
       throw new HoldfastError('unavailable', `Redis at ${this.name} is unavailable: ${why}`);
     }
-    // TCP takes minutes to notice a peer that has vanished.
+    // Reconnects after a long silence, because TCP takes minutes to notice a peer that has vanished.
     const timer = this.#clock.setTimer(limits.stallMsMax, () => {
       if (this.#client !== client || this.#isClosed) return;
       this.#lastError = new Error('it stopped responding');

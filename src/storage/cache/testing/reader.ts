@@ -53,7 +53,7 @@ export class CachedReader {
 
   #load(key: string): Load<number> {
     return (done) => {
-      // Responses to an earlier incarnation may still be in flight.
+      // The id is random, because responses to an earlier incarnation may still be in flight.
       const id = this.host.random.u32();
       const timer = this.host.clock.setTimer(loadMsMax, () => {
         this.#asked.delete(id);

@@ -34,7 +34,7 @@ export class ProgressClaims {
     return this.#stable;
   }
 
-  /** Records an applied claim. */
+  /** Adds a claim record, in which its origin reports that it has applied the records up to `covers`. */
   add({ origin, sequence }: Dot, covers: readonly Dot[]): void {
     raiseSequence(this.#latest, origin, sequence);
     let steps = this.#steps.get(origin);
@@ -47,13 +47,16 @@ export class ProgressClaims {
       const last = list.at(-1);
       if (last !== undefined && (last.covers >= dot.sequence || last.at >= sequence)) continue;
       list.push({ at: sequence, covers: dot.sequence });
-      // Drop the second-oldest step. The first is kept to compact very old tokens.
+      // Drops the second-oldest claim. The oldest is kept, so that very old tokens can still be compacted.
       if (list.length > limits.claimStepsMax) list.splice(1, 1);
       steps.set(dot.origin, list);
     }
   }
 
-  /** The highest sequence of `origin` that the claimer had surely applied when it wrote `at`. */
+  /**
+   * Returns the highest sequence of `origin` that `claimer` is known to have applied when it wrote its record
+   * `at`.
+   */
   covered(claimer: string, at: number, origin: string): number {
     if (claimer === origin) return at;
     const list = this.#steps.get(claimer)?.get(origin);
@@ -66,8 +69,8 @@ export class ProgressClaims {
   }
 
   /**
-   * Returns the claimer's first record that claims this dot, at or before `atMost`. It is causally after the
-   * dot.
+   * Returns the sequence of the first record, up to `atMost`, in which `claimer` reported this record as
+   * applied. That report is causally after the record.
    */
   claimOf(claimer: string, { origin, sequence }: Dot, atMost: number): number | undefined {
     const step = this.#steps
@@ -77,7 +80,10 @@ export class ProgressClaims {
     return step !== undefined && step.at <= atMost ? step.at : undefined;
   }
 
-  /** Drops the steps of incarnations that will never claim again, keeping only their latest sequence. */
+  /**
+   * Drops the claim history of incarnations that have ended, and keeps only the sequence of their latest
+   * claim.
+   */
   forget(isOver: (claimer: string) => boolean): void {
     for (const claimer of this.#steps.keys()) if (isOver(claimer)) this.#steps.delete(claimer);
   }
@@ -86,7 +92,10 @@ export class ProgressClaims {
     return sequenceOf(this.#latest, claimer);
   }
 
-  /** Recomputes the stable vector. `members` are the current incarnations of all members. */
+  /**
+   * Recomputes which records every member knows all members to have. `members` are their current
+   * incarnations.
+   */
   settle(members: readonly string[]): boolean {
     let hasRisen = false;
     if (members.length === 0) return hasRisen;
@@ -106,7 +115,7 @@ export class ProgressClaims {
     return hasRisen;
   }
 
-  /** Returns the highest sequence of a member's own records that every member has claimed. */
+  /** Returns the highest sequence of a member's own records that every member has reported as applied. */
   #knownOf(origin: string, members: readonly string[]): number {
     let least = Number.MAX_SAFE_INTEGER;
     for (const member of members) {

@@ -131,7 +131,7 @@ export class PeerReplication {
   greetAll(): void {
     this.#aheadTo = 0;
     for (const peer of this.#peers.values()) {
-      // Acknowledgements from absent peers also referred to the former identity.
+      // Acknowledgements referred to the former identity, so they are reset even for disconnected peers.
       peer.acked = 0;
       if (!peer.isUp) continue;
       peer.outgoing = undefined;

@@ -30,8 +30,8 @@ export function judgeGreeting(
 }
 
 /**
- * A removed replica stays out until it is added again or restarted. This applies to the incarnation that was
- * removed, or to the one it became if it was admitted concurrently.
+ * Whether the peer was removed from the membership, and so stays out until it is added again or restarted.
+ * This applies to the incarnation that was removed, or to its successor if it was admitted concurrently.
  */
 function wasRemoved(
   state: State,
@@ -81,9 +81,9 @@ export function verdictOnPeer(
 }
 
 /**
- * Whether this replica really lacks the records that a peer says it has lost. The peer may have compared a
- * newer claim with an older greeting. By causality, a replica that has a claim has every record that it
- * covers.
+ * Whether this replica really lacks the records that a peer says it has lost. The peer may have compared this
+ * replica's newer claim with its older greeting. By causality, a replica that has a claim record also has
+ * every record that the claim reports.
  */
 export function confirmsLostRecords(state: State, { forgotten }: VerdictMessage): boolean {
   return forgotten === undefined || !coversDot(state.applied, forgotten);

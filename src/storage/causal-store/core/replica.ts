@@ -204,7 +204,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
         this.#exchange.onDown(event.address, nowMs);
         this.#admission.onPeerDown(event.address);
         this.#exchange.forgetStranger(event.address);
-        // A peer at another address may be the replica that was at this one.
+        // A peer at another address may be the replica that has just left this one, so check all again.
         this.#exchange.judgeAll();
         break;
       case 'peer-silent':
@@ -239,7 +239,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
       address,
     };
     const { members, applied } = this.#ledger.state;
-    // The member list is also empty when a damaged journal has lost it.
+    // A replica without members, also after journal damage, starts from the configured list.
     const isFirst = members.present().length === 0;
     const named = list.includes(address) ? list : [...list, address];
     this.#ledger.begin(identity, isFirst ? named : undefined);

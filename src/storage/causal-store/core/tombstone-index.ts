@@ -39,7 +39,7 @@ export class TombstoneIndex {
     if (last !== undefined && last.sequence > tombstone.sequence) row.isSorted = false;
     row.tombstones.push(tombstone);
     if (row.tombstones.length < row.sweepAt) return;
-    // Otherwise a key that is repeatedly written and deleted would leave a tombstone each time.
+    // Drops superseded tombstones, or a key that is repeatedly written and deleted would leave one each time.
     row.tombstones = row.tombstones.filter(this.#isCurrent);
     row.sweepAt = Math.max(limits.gravesSweptMin, 2 * row.tombstones.length);
   }

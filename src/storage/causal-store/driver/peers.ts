@@ -122,7 +122,10 @@ export class PeerLinks {
     if (kind === messageKinds.ack) this.#options.traces.answered(to);
   }
 
-  /** No tombstone can be collected during the scan, so a peer that stops reading is abandoned. */
+  /**
+   * Streams a snapshot to a peer. A peer that stops reading is abandoned, because no tombstone can be
+   * collected during the scan.
+   */
   sendSnapshot(to: string, head: SnapshotHead, scan: SnapshotScan): void {
     const { host, listener } = this.#options;
     const sender = new ChunkSender({

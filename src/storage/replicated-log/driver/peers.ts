@@ -57,7 +57,8 @@ export class PeerLinks {
           dispatch({ type: 'link-down', address: link.address });
         },
         paused: (pausedMs) => dispatch({ type: 'paused', pausedMs }),
-        // Entries are long-lived, so they must not retain the network chunk that they arrived in.
+        // The payload is copied, so that long-lived entries do not retain the network chunk that they arrived
+        // in.
         message: ({ address: from }, kind, payload, traceparent) =>
           traces.received(from, traceparent, () =>
             dispatch({ type: 'message', from, kind, payload: Buffer.copyBytesFrom(payload) }),

@@ -65,7 +65,7 @@ export async function expectExactFigures(
 
   await shop.halt('analytics');
   const folder = join(shop.dataFolder, 'data/analytics-1');
-  // The file compresses strings, so its tables are searched too.
+  // The tables are searched as well as the raw file, because DuckDB compresses strings.
   const instance = await DuckDBInstance.create(join(folder, 'warehouse.duckdb'), {
     access_mode: 'read_only',
   });

@@ -161,7 +161,10 @@ export class Workload {
   }
 }
 
-/** A repeated request finds that its first attempt has taken effect. The final comparison checks that. */
+/**
+ * Ignores the errors that a retry gets if its first attempt has taken effect. The final comparison checks the
+ * effect.
+ */
 async function unlessGone(request: Promise<unknown>): Promise<void> {
   await request.catch((error: Error) => {
     if (!/returned status (401|404|409)/.test(error.message)) throw error;

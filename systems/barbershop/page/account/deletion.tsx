@@ -11,7 +11,7 @@ import { useLoaded } from '../use-loaded.ts';
 /** Deletes the account now or after a grace period, during which it can be kept. */
 export function Deletion({ session }: { readonly session: Session }) {
   const [isAccepted, setAccepted] = useState(false);
-  // A saga takes effect shortly after its request is accepted.
+  // Polls faster once the request is accepted, because its saga takes effect shortly afterwards.
   const refreshMs = isAccepted ? limits.deletionPollMs : limits.appointmentsRefreshMs;
   const deletions = useLoaded(authenApi.deletions, refreshMs).value ?? [];
   const [first] = deletions;

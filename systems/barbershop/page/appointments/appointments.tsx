@@ -88,7 +88,8 @@ function Row({ appointment, isBarber, changed }: RowProps) {
               key={action}
               type="button"
               className={action === 'confirm' ? 'main' : undefined}
-              // The second click of a double click would hit whichever button has taken this one's place.
+              // The second click of a double click is ignored, because it would hit whichever button has
+              // replaced this one.
               onClick={({ detail }) => detail < 2 && act(action as Action)}
             >
               {label}

@@ -19,7 +19,7 @@ export function Booking({ barberId }: { readonly barberId: number }) {
   );
   const [name, hours] = loaded.value ?? [];
   const [chosen, setChosen] = useState<string>();
-  // Swedish dates have the form 2027-03-28.
+  // The Swedish locale is used because it formats dates as 2027-03-28.
   const today = new Date().toLocaleDateString('sv', { timeZone: hours?.time_zone });
   const date = chosen ?? today;
   return (

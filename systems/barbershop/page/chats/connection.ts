@@ -88,7 +88,7 @@ export class Connection {
     socket.onopen = () => this.#options.opened();
     socket.onmessage = ({ data }) => {
       const frame: Frame = JSON.parse(data);
-      // A rejected client keeps backing off.
+      // The reconnect delay is reset only by a normal frame, so that a rejected client keeps backing off.
       if (frame.type !== 'error') this.#delayMs = limits.reconnectMs;
       this.#options.received(frame);
     };

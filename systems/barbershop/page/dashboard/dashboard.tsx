@@ -150,7 +150,7 @@ async function reportOf(id: number, range: Range): Promise<BarberReport | null> 
   return found.ok ? (found.value as BarberReport) : null;
 }
 
-/** A link cannot send the token, so the file is fetched first. */
+/** Downloads the CSV file. It is fetched first, because a plain link cannot send the token. */
 async function download(range: Range, id: number | undefined): Promise<void> {
   const query = { ...range, format: 'csv' };
   const csv = await (id === undefined

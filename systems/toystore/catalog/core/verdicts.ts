@@ -36,7 +36,8 @@ export class ReservationOutcomes {
   settle(below: number): void {
     if (below <= this.#settledBelow) return;
     this.#settledBelow = below;
-    // Ids arrive nearly in order. A late one is dropped soon after, together with its neighbours.
+    // Stops at the first unsettled id. Ids arrive nearly in order, so an earlier one behind it is dropped
+    // soon after.
     for (const id of this.#byNumber.keys()) {
       if (id >= below) return;
       this.#byNumber.delete(id);

@@ -177,7 +177,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
         this.#queue.add(purchase);
         return;
       case 'closed':
-        // Clients that still wait retry, and get the outcome from the book.
+        // Clients that are still waiting are told to retry, and then get the outcome from the order book.
         this.#end(purchase, { kind: 'elsewhere', mayHaveExecuted: true });
         return;
       default:

@@ -32,7 +32,7 @@ export class Purchase {
   awaited = 0;
   /** The deadline of each waiting client, by ticket. */
   readonly waiting = new Map<number, number>();
-  /** Since when no client has been waiting. */
+  /** The time since which no client has been waiting for this purchase. */
   aloneSinceMs: number;
   /** Whether its acceptance was proposed. It may then commit without this replica learning of it. */
   mayBeAccepted = false;

@@ -26,7 +26,8 @@ async function dispatch(request: IncomingMessage, socket: Duplex): Promise<unkno
 
 const server = createServer({ requestTimeout: 0, keepAliveTimeout: 0 }, async (request, response) => {
   response.setHeader('api-version', '1.48').setHeader('content-type', 'application/json');
-  // A client starts a container only when its request to wait for it has been accepted.
+  // The headers are sent at once, because a client starts a container only after its wait request was
+  // accepted.
   if (request.url?.includes('/wait')) response.flushHeaders();
   try {
     const result = await dispatch(request, request.socket);

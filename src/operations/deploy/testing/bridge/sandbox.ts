@@ -50,7 +50,7 @@ export class Sandbox {
       rootScript(spec),
       ...this.#asUser(['catatonit', '--', ...command]),
     ];
-    // Its own session gives it a share of the CPU, as its own cgroup would.
+    // A separate session gives the container its own share of the CPU, as a cgroup would.
     this.child = spawn('unshare', args, {
       stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
       detached: true,
@@ -69,7 +69,7 @@ export class Sandbox {
   /** Signals the first process, or all of them, which stands in for the cgroup freezer. */
   signal(signal: string, to: 'first' | 'all'): void {
     const pids = to === 'all' ? this.#processes() : this.#first();
-    // `unshare` would report this death of its child as exit code 1.
+    // `unshare` itself is killed too, because it would report the SIGKILL of its child as exit code 1.
     if (signal === 'SIGKILL') this.child.kill(signal);
     for (const pid of pids) unlessGone(() => process.kill(pid, signal));
   }
@@ -137,7 +137,7 @@ function rootScript({ root, hostname, account, mounts, tmpfs }: SandboxSpec): st
     exec chroot . sh -c 'echo >&3; exec "$@" 3>&-' - "$@"`;
 }
 
-/** A process may end at any time. */
+/** Runs `work`, and ignores the error if the process has ended meanwhile. */
 function unlessGone<Result>(work: () => Result): Result | undefined {
   try {
     return work();

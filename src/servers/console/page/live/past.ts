@@ -56,7 +56,7 @@ export function backfillHistory({ atMs: firstMs, tables, deltas }: Partial<Recen
   if (firstMs === undefined || tables === undefined || deltas === undefined) return;
   const since = moments;
   const sinceMetrics = metrics;
-  // A restarted console has less history than the page.
+  // The page's older history is kept, because a restarted console has less than the page.
   moments = moments.filter(({ atMs }) => atMs < firstMs);
   metrics = metrics.filter(({ atMs }) => atMs < firstMs);
   let moment: ConsoleSnapshot = { atMs: firstMs, tables };

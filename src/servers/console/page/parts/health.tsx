@@ -25,7 +25,7 @@ export function healthOf({ state, doubts, isSilent, since }: InstanceRow, atMs: 
   if (state !== 'ready') return state;
   if (doubts.some(({ breaker }) => breaker === 'half-open')) return 'half-open';
   if (doubts.some(({ use }) => use === 'ejected')) return 'avoided';
-  // An instance that has just started has not been scraped yet.
+  // An instance that has just started does not count as stale, because it has not been scraped yet.
   return isSilent && atMs - Date.parse(since) > limits.oldMs ? 'stale' : 'ready';
 }
 

@@ -4,7 +4,7 @@ import { usePolledResponse } from '../live/use-response.ts';
 import { formatCount, formatDuration } from '../parts/format.ts';
 import { Table } from '../parts/table.tsx';
 
-/** The instances are queried only while the list is open. */
+/** Lists a service's slowest SQL statements. The instances are queried only while the list is open. */
 export function SlowestStatements({ service }: { readonly service: string }) {
   const [isOpen, setOpen] = useState(false);
   return (

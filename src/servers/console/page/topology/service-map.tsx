@@ -44,7 +44,7 @@ export function ServiceMap({ shown, chosen }: ServiceMapProps) {
   const fitted = { x: margin, y: margin, zoom: Math.max(limits.legibleZoomMin, fittingZoom) };
   const viewport = moved ?? showing(nodeOf(chosen), fitted, room);
   const isLarger = viewport.zoom > fittingZoom;
-  // The instance panel of the selected service shrinks the map.
+  // Keeps the selected service in view when its instance panel shrinks the map.
   const keepChosen = useEffectEvent((within: Size) =>
     setMoved(moved && showing(nodeOf(chosen), moved, within)),
   );
