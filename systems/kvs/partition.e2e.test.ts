@@ -1,6 +1,6 @@
 import { until } from 'holdfast/service/testing';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { Cluster, del, get, metadataOf, put, viewOf } from './testing/cluster.ts';
+import { Cluster, deleteKey, get, metadataOf, put, viewOf } from './testing/cluster.ts';
 import type { Instance } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
@@ -114,7 +114,7 @@ describe('a healed partition', () => {
     expect((await put(alone, 'deleted', 1, base)).status).toBe(201);
     await cluster.isolateForLong(alone);
     const left = metadataOf(await put(alone, 'left', 1, metadataOf(await put(alone, 'both', 'a', base))));
-    expect((await del(alone, 'deleted', left)).status).toBe(200);
+    expect((await deleteKey(alone, 'deleted', left)).status).toBe(200);
     const right = metadataOf(await put(b, 'right', 2, metadataOf(await put(b, 'both', 'b', base))));
     // A write that one replica refuses for missing dependencies still reaches it later by replication.
     expect((await put(alone, 'refused', 1, right)).status).toBe(503);

@@ -1,6 +1,6 @@
 import { type ServiceResponse, until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Cluster, del, get, metadataOf, put } from './testing/cluster.ts';
+import { Cluster, deleteKey, get, metadataOf, put } from './testing/cluster.ts';
 import { limits } from './testing/limits.ts';
 
 /** Tests the responses of three healthy replicas. */
@@ -35,11 +35,11 @@ describe('a key on several replicas', () => {
     expect(replaced).toMatchObject({ status: 200, body: { result: 'replaced' } });
     const again = await covered(() => get(cluster.at(0), 'a', metadataOf(replaced)));
     expect(again.text).toMatch(/^\{"result":"found","value":null,"causal-metadata":"[\w-]+"\}$/);
-    const deleted = await covered(() => del(cluster.at(1), 'a', metadataOf(again)));
+    const deleted = await covered(() => deleteKey(cluster.at(1), 'a', metadataOf(again)));
     expect(deleted).toMatchObject({ status: 200, body: { result: 'deleted' } });
     const gone = await covered(() => get(cluster.at(2), 'a', metadataOf(deleted)));
     expect(gone).toMatchObject({ status: 404, body: { error: 'Key does not exist' } });
-    const twice = await covered(() => del(cluster.at(2), 'a', metadataOf(gone)));
+    const twice = await covered(() => deleteKey(cluster.at(2), 'a', metadataOf(gone)));
     expect(twice).toMatchObject({ status: 404, body: { error: 'Key does not exist' } });
     for (const { body } of [created, found, replaced, again, deleted, gone, twice]) {
       expect(body['causal-metadata']).toMatch(/^[\w-]+$/);
@@ -72,7 +72,7 @@ describe('a key on several replicas', () => {
     ['long', 'A'.repeat(500_000)],
     ['of a replica that does not exist', 'AQEAAan12Y9gvUceAw'],
   ])('returns 503 on reads and writes when the metadata is %s', async (_what, metadata) => {
-    for (const ask of [get, del]) {
+    for (const ask of [get, deleteKey]) {
       const startedMs = performance.now();
       const told = await ask(cluster.at(0), 'a', metadata);
       expect(told).toMatchObject({ status: 503, body: uncovered });

@@ -83,9 +83,9 @@ export const mutants: readonly Mutant[] = [
     bug: 'a start does not claim the incarnation that ended',
     foundBy: 'convergence',
     file: 'core/replica.ts',
-    from: "kind: 'opening',\n      dependencies: dotsOf(applied),",
+    from: "kind: 'opening',\n      dependencies: recordIdsOf(applied),",
     to: `kind: 'opening',
-      dependencies: dotsOf(applied).filter(({ origin }) => origin !== was?.origin),`,
+      dependencies: recordIdsOf(applied).filter(({ origin }) => origin !== was?.origin),`,
   },
   {
     name: 'dependencies-ignored',

@@ -1,5 +1,5 @@
 import type { Attributes } from './metrics/metric.ts';
-import { type LineFormat, type LineFormatOptions, plainFields } from './record.ts';
+import { flattenLogFields, type LineFormat, type LineFormatOptions } from './record.ts';
 import { formatLogText } from './text.ts';
 
 /** The Elastic Common Schema that lines follow (https://www.elastic.co/guide/en/ecs/current). */
@@ -26,7 +26,7 @@ export function ecsLines(
   const write: LineFormat['write'] = (level, phrase, fields) => {
     const place = trace();
     const text = formatLogText(phrase, fields);
-    const { error, stack, ...others } = plainFields(fields, bound);
+    const { error, stack, ...others } = flattenLogFields(fields, bound);
     const line = {
       '@timestamp': new Date(wallMs()).toISOString(),
       'log.level': level,
@@ -48,5 +48,5 @@ export function ecsLines(
     destination.write(`${JSON.stringify(line)}\n`);
     return text;
   };
-  return { write, child: (fields) => ecsLines(options, about, plainFields(fields, bound)) };
+  return { write, child: (fields) => ecsLines(options, about, flattenLogFields(fields, bound)) };
 }

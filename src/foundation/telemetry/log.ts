@@ -9,13 +9,13 @@ import { type LogFields, type LogLevel, sanitizeLogFields, withStack } from './f
 import { jsonLines } from './json.ts';
 import type { Attributes } from './metrics/metric.ts';
 import {
+  flattenLogFields,
   type LineFormat,
   type LineFormatOptions,
   type LoggedTrace,
   type LogRecord,
-  plainFields,
 } from './record.ts';
-import { formatLogText, textFields, textLine } from './text.ts';
+import { formatLogText, formatTextFields, formatTextLine } from './text.ts';
 
 /** ecs: JSON by the Elastic Common Schema. */
 export type LogFormat = 'text' | 'json' | 'ecs';
@@ -106,10 +106,10 @@ function textLines(options: LineFormatOptions, bound = ''): LineFormat {
   return {
     write(level, phrase, fields) {
       const text = formatLogText(phrase, fields);
-      options.destination.write(textLine(options.wallMs(), level, bound, text));
+      options.destination.write(formatTextLine(options.wallMs(), level, bound, text));
       return text;
     },
-    child: (fields) => textLines(options, bound + textFields(fields)),
+    child: (fields) => textLines(options, bound + formatTextFields(fields)),
   };
 }
 
@@ -175,7 +175,7 @@ class LevelLogger implements Logger {
       this.#weightMin,
       this.#destination,
       this.#copies,
-      plainFields(own, this.#attributes),
+      flattenLogFields(own, this.#attributes),
     );
   }
 

@@ -38,16 +38,16 @@ export interface LogRecord {
 }
 
 /** Returns `bound` followed by the fields, with nested values serialised as JSON. */
-export function plainFields(fields: LogFields, bound: Attributes): Attributes {
+export function flattenLogFields(fields: LogFields, bound: Attributes): Attributes {
   const plain: Record<string, string | number | boolean> = { ...bound };
   for (const name in fields) {
     const value = fields[name];
-    if (value !== null) plain[name] = plainValue(value);
+    if (value !== null) plain[name] = flattenLogValue(value);
   }
   return plain;
 }
 
-export function plainValue(value: unknown): string | number | boolean {
+export function flattenLogValue(value: unknown): string | number | boolean {
   if (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') return value;
   return typeof value === 'object' ? JSON.stringify(value) : String(value);
 }

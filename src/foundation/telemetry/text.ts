@@ -16,7 +16,7 @@ const misleading = /[\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\u
  * One line: `2026-02-03 19:19:40 INFO service=A endpoint=/echo msg="hello"`. Time is UTC. `text`: from
  * `formatLogText`.
  */
-export function textLine(wallMs: number, level: LogLevel, bound: string, text: string): string {
+export function formatTextLine(wallMs: number, level: LogLevel, bound: string, text: string): string {
   return `${timestamp(wallMs)} ${level.toUpperCase()}${bound}${text}\n`;
 }
 
@@ -25,12 +25,12 @@ export function textLine(wallMs: number, level: LogLevel, bound: string, text: s
  * none can break the line or be read as another field.
  */
 export function formatLogText(phrase: string, fields: LogFields): string {
-  if (phrase === '') return textFields(fields);
-  return ` ${barePhrase.test(phrase) ? phrase : quoted(phrase)}${textFields(fields)}`;
+  if (phrase === '') return formatTextFields(fields);
+  return ` ${barePhrase.test(phrase) ? phrase : quoted(phrase)}${formatTextFields(fields)}`;
 }
 
 /** ` name=value name=value`, each with a leading space. */
-export function textFields(fields: LogFields): string {
+export function formatTextFields(fields: LogFields): string {
   let text = '';
   for (const name in fields) {
     text += ` ${bareName.test(name) ? name : name.replace(/[^\w.-]/g, '_')}=${textValue(name, fields[name])}`;

@@ -20,7 +20,7 @@ import { limits } from './limits.ts';
 import { malformedRequestError } from './routes.ts';
 
 /** What the APIs screen asks the console to send. */
-export interface FormRequest {
+export interface ApiFormRequest {
   readonly input?: unknown;
   /** The id of the user on whose behalf it is sent. */
   readonly user?: string | undefined;
@@ -28,7 +28,7 @@ export interface FormRequest {
 }
 
 /** The instance's response. */
-export interface FormResponse {
+export interface ApiFormResponse {
   readonly instance: string;
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
@@ -59,7 +59,7 @@ async function sendOperation(
   service: string,
   name: string,
   body: unknown,
-): Promise<FormResponse> {
+): Promise<ApiFormResponse> {
   const { clusterKey, isReadOnly } = instances.options;
   if (isReadOnly) throw new HoldfastError('permission_denied', readOnlyText);
   const { input, user, headers } = formRequestOf(body);
@@ -69,7 +69,7 @@ async function sendOperation(
     throw new HoldfastError('not_found', `${service} has no operation ${name} that a form can send.`);
   }
   // A typed client writes the request, because it refuses path parameters that would select another route.
-  let sent: Promise<FormResponse> | undefined;
+  let sent: Promise<ApiFormResponse> | undefined;
   const send: Send = async (_service, options) => {
     sent = exchange(row, options);
     return sent.then(() => ({ status: 204, json() {} }));
@@ -79,14 +79,14 @@ async function sendOperation(
   // With this Accept, an error has the format that the service's public clients get.
   const all = { accept: 'application/json', ...headers };
   await client[name]?.(input, { headers: all, user: user ? { id: user } : undefined });
-  return sent as Promise<FormResponse>;
+  return sent as Promise<ApiFormResponse>;
 }
 
 const reservedHeaders =
   /^(x-holdfast-.*|host|connection|upgrade|expect|te|trailer|transfer-encoding|content-(length|encoding))$/i;
 
-function formRequestOf(body: unknown): FormRequest {
-  const { input, user, headers = {} } = Object(body) as FormRequest;
+function formRequestOf(body: unknown): ApiFormRequest {
+  const { input, user, headers = {} } = Object(body) as ApiFormRequest;
   if ((user !== undefined && typeof user !== 'string') || headers?.constructor !== Object) {
     throw malformedRequestError('{"input":{},"user":"ada","headers":{"x-page":"2"}}');
   }
@@ -128,7 +128,7 @@ const schemaOf = (described: JsonSchema) => ({
 async function exchange(
   { instance, host = '127.0.0.1', port }: ProcessRow,
   { method, path, json, headers: own, timeoutMs = limits.sendTimeoutMs }: RequestOptions,
-): Promise<FormResponse> {
+): Promise<ApiFormResponse> {
   const traceId = randomBytes(16).toString('hex');
   const headers = {
     ...(json !== undefined && { 'content-type': 'application/json' }),

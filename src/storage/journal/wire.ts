@@ -31,14 +31,14 @@ export function writeBlock(into: DataView, magic: BlockMagic, one: number, other
   into.setUint32(28, crc32(new Uint8Array(into.buffer, into.byteOffset, 28)), true);
 }
 
-export type ReadBlock =
+export type ReadBlockResult =
   | { readonly kind: 'block'; readonly one: number; readonly other: number }
   | { readonly kind: 'zeros' }
   | { readonly kind: 'newer'; readonly version: number }
   | { readonly kind: 'wrong'; readonly what: string };
 
 /** `what` describes the problem in a phrase. A truncated block is invalid too. */
-export function readBlock(bytes: Uint8Array, magic: BlockMagic): ReadBlock {
+export function readBlock(bytes: Uint8Array, magic: BlockMagic): ReadBlockResult {
   if (isZero(bytes)) return { kind: 'zeros' };
   if (bytes.byteLength < blockBytes) return { kind: 'wrong', what: 'a header that is cut off' };
   const view = dataViewOf(bytes);

@@ -3,8 +3,8 @@ import { z } from 'zod';
 import { usernameKey } from '../authen/core/fields.ts';
 import { limits } from '../authen/limits.ts';
 import {
-  ById,
   ErrorDetailBody,
+  IdParameter,
   listQuerySchema,
   MessageBody,
   notFound,
@@ -132,7 +132,7 @@ export const AuthenApi = defineApi(
       output: MessageBody.extend({ new_rating: z.number() }),
       errors: { ...notFound, refused: { status: 403 } },
     },
-    remove: { http: 'DELETE /users/delete/:id', auth: 'required', input: ById, errors: notFound },
+    remove: { http: 'DELETE /users/delete/:id', auth: 'required', input: IdParameter, errors: notFound },
     check: {
       http: 'GET /utilities/check',
       auth: 'required',

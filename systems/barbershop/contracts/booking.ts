@@ -2,7 +2,7 @@ import { defineApi } from 'holdfast';
 import { z } from 'zod';
 import { Hours } from '../booking/hours.ts';
 import { appointmentStates } from '../booking/states.ts';
-import { ById, ErrorDetailBody, notFound, parseId, statusOperation, Timestamp } from './schemas.ts';
+import { ErrorDetailBody, IdParameter, notFound, parseId, statusOperation, Timestamp } from './schemas.ts';
 
 const integer = 'must be an integer';
 const Digits = z.string(integer).regex(/^-?\d+$/, integer);
@@ -24,7 +24,7 @@ export type Appointment = z.infer<typeof Appointment>;
 const change = {
   auth: 'required',
   inputIn: 'query',
-  input: ById,
+  input: IdParameter,
   output: Appointment,
   errors: { ...notFound, wrong_state: { status: 409 } },
 } as const;

@@ -2,8 +2,8 @@ import { defineApi } from 'holdfast';
 import { z } from 'zod';
 import { limits } from '../chat/limits.ts';
 import {
-  ById,
   ErrorDetailBody,
+  IdParameter,
   listQuerySchema,
   notFound,
   PersonNames,
@@ -60,17 +60,22 @@ export const ChatApi = defineApi(
     },
     mine: { http: 'GET /chats/list/my', ...list },
     all: { http: 'GET /chats/list/all', ...list },
-    connect: { http: 'GET /chats/connect', auth: 'required', input: ById, output: z.array(Connection) },
+    connect: {
+      http: 'GET /chats/connect',
+      auth: 'required',
+      input: IdParameter,
+      output: z.array(Connection),
+    },
     ticket: {
       http: 'POST /chats/ticket',
       status: 201,
       auth: 'required',
       inputIn: 'query',
-      input: ById,
+      input: IdParameter,
       output: z.object({ ticket: z.string() }),
       errors: notFound,
     },
-    remove: { http: 'DELETE /chats/delete/:id', auth: 'required', input: ById, errors: notFound },
+    remove: { http: 'DELETE /chats/delete/:id', auth: 'required', input: IdParameter, errors: notFound },
     overview: {
       http: 'GET /chats/overview',
       auth: 'required',

@@ -13,7 +13,7 @@ export const urlParameter = <Text extends z.ZodType>(schema: Text) =>
   z.preprocess((given: string | readonly string[]) => [given].flat()[0] ?? '', schema);
 
 export const Id = urlParameter(z.string().transform(parseId));
-export const ById = z.object({ id: Id });
+export const IdParameter = z.object({ id: Id });
 
 /** The query of a list, which continues after an id. */
 export const listQuerySchema = (noun: string) =>

@@ -1,11 +1,11 @@
-import { Store } from './store.ts';
+import { ObservableStore } from './store.ts';
 
 /** The current route: `/chats/0a1b2c3d` for `/barbershop/chats/0a1b2c3d`. */
 
 const base = import.meta.env.BASE_URL.replace(/\/$/, '');
 const read = (): string => location.pathname.slice(base.length).replace(/\/+$/, '') || '/';
 
-export const currentRoute: Store<string> = new Store(read());
+export const currentRoute: ObservableStore<string> = new ObservableStore(read());
 
 addEventListener('popstate', () => currentRoute.set(read()));
 

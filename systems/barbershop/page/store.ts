@@ -1,7 +1,7 @@
 import { useSyncExternalStore } from 'react';
 
 /** An observable value that components subscribe to. */
-export class Store<Value> {
+export class ObservableStore<Value> {
   #value: Value;
   readonly #listeners = new Set<() => void>();
 
@@ -25,7 +25,7 @@ export class Store<Value> {
   };
 }
 
-export function useStore<Value>(store: Store<Value>): Value {
+export function useStore<Value>(store: ObservableStore<Value>): Value {
   return useSyncExternalStore(store.subscribe, () => store.value);
 }
 

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { freePort, mayMount, SmallDisk, until } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
-import { Cluster, del, get, metadataOf, put } from '../testing/cluster.ts';
+import { Cluster, deleteKey, get, metadataOf, put } from '../testing/cluster.ts';
 import { Instance } from '../testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
@@ -79,7 +79,7 @@ async function refusesAndHeals(): Promise<void> {
   await full.line(/The disk is full/);
   const refused = [
     await put(full, 'k0', 'changed'),
-    await del(full, 'k0'),
+    await deleteKey(full, 'k0'),
     await full.ask('PUT', '/view', { 'socket-address': '127.0.0.1:9' }),
   ];
   expect(refused.map(({ status }) => status)).toEqual([507, 507, 507]);

@@ -133,7 +133,11 @@ export function get(at: Instance, key: string, metadata: CausalMetadata = null):
   return at.ask('GET', pathOf(key), { 'causal-metadata': metadata });
 }
 
-export function del(at: Instance, key: string, metadata: CausalMetadata = null): Promise<ServiceResponse> {
+export function deleteKey(
+  at: Instance,
+  key: string,
+  metadata: CausalMetadata = null,
+): Promise<ServiceResponse> {
   return at.ask('DELETE', pathOf(key), { 'causal-metadata': metadata });
 }
 

@@ -1,6 +1,6 @@
 import type { LogFields, LogLevel } from '../fields.ts';
 import type { Attributes } from '../metrics/metric.ts';
-import { type LogRecord, plainFields, plainValue } from '../record.ts';
+import { flattenLogFields, flattenLogValue, type LogRecord } from '../record.ts';
 import { attributeJson, attributesJson, quoteJson, unixNano } from './values.ts';
 
 /** OpenTelemetry's severity numbers, using the lowest of each level's range. */
@@ -21,14 +21,14 @@ export function logRecordJson({ wallMs, level, text, fields, bound, trace }: Log
   );
 }
 
-/** Equals `attributesJson(plainFields(fields, bound))`, but allocates less, because every request may log. */
+/** Equals `attributesJson(flattenLogFields(fields, bound))`, but allocates less: every request may log. */
 function fieldsText(fields: LogFields, bound: Attributes): string {
   let text = '';
   for (const name in fields) {
     // The line overrides a field of its logger.
-    if (name in bound) return attributesJson(plainFields(fields, bound));
+    if (name in bound) return attributesJson(flattenLogFields(fields, bound));
     const value = fields[name];
-    if (value !== null) text += attributeJson(name, plainValue(value));
+    if (value !== null) text += attributeJson(name, flattenLogValue(value));
   }
   const before = boundText(bound);
   return before === '' ? `[${text.slice(1)}]` : `[${before}${text}]`;

@@ -6,7 +6,7 @@ import type { SeriesKind } from '../records.ts';
 import type { Aggregation, SeriesQuery } from './series-query.ts';
 
 /** One series for each measure. Steps without data are null. */
-export interface GroupResult {
+export interface SeriesGroupResult {
   /** The attributes of the query's `by`, with this group's values. */
   readonly by: Readonly<Record<string, string>>;
   /** A counter has `rate`, a histogram `rate`, `mean` and `p99` and so on, the others have `value`. */
@@ -63,7 +63,7 @@ export class SeriesGroup {
     }
   }
 
-  result(kind: SeriesKind, { by, quantiles, combine }: SeriesQuery): GroupResult {
+  result(kind: SeriesKind, { by, quantiles, combine }: SeriesQuery): SeriesGroupResult {
     const named = Object.fromEntries(by.map((name, index) => [name, this.#values[index] ?? '']));
     if (kind === 'gauge' || kind === 'total') {
       return { by: named, measures: { value: this.#each((step) => combined(this.#last[step], combine)) } };

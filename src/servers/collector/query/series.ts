@@ -7,7 +7,7 @@ import type { StoredBucket } from '../otlp/buckets.ts';
 import { attributeTextOf, type JsonAttributes } from '../otlp/values.ts';
 import type { MetricSeries, SeriesKind, TelemetrySource } from '../records.ts';
 import type { TelemetryArchive, TelemetryFileReader } from './archive.ts';
-import { type GroupResult, SeriesGroup } from './group.ts';
+import { SeriesGroup, type SeriesGroupResult } from './group.ts';
 import type { SeriesQuery } from './series-query.ts';
 
 export interface SeriesResult {
@@ -18,7 +18,7 @@ export interface SeriesResult {
   readonly stepMs: number;
   /** Start of each step. */
   readonly timesMs: readonly number[];
-  readonly groups: readonly GroupResult[];
+  readonly groups: readonly SeriesGroupResult[];
   /** There are more groups than the result holds. */
   readonly isCut: boolean;
 }

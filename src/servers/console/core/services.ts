@@ -5,13 +5,13 @@ import type { InstanceRow } from '../wire.ts';
 export const isPlatformServer = ({ role }: Pick<ProcessRow, 'role'>): boolean =>
   role !== 'service' && role !== 'gateway';
 
-export const servicesOf = (rows: readonly Pick<ProcessRow, 'service'>[]): string[] => [
+export const serviceNamesOf = (rows: readonly Pick<ProcessRow, 'service'>[]): string[] => [
   ...new Set(rows.map(({ service }) => service)),
 ];
 
 /** Lists the services that have user traffic. */
 export const userServicesOf = (rows: readonly ProcessRow[]): string[] =>
-  servicesOf(rows.filter((row) => !isPlatformServer(row)));
+  serviceNamesOf(rows.filter((row) => !isPlatformServer(row)));
 
 /** Lists the services that report a protocol metric with one of these name prefixes. */
 export function servicesReportingMetric(
@@ -19,5 +19,5 @@ export function servicesReportingMetric(
   ...prefixes: readonly string[]
 ): string[] {
   const isMatch = (metric: string): boolean => prefixes.some((prefix) => metric.startsWith(prefix));
-  return servicesOf(rows.filter(({ protocol }) => Object.keys(protocol).some(isMatch)));
+  return serviceNamesOf(rows.filter(({ protocol }) => Object.keys(protocol).some(isMatch)));
 }

@@ -12,7 +12,7 @@ import type {
   TrafficStats,
 } from '../wire.ts';
 import type { InstanceActivity, MetricsSnapshot } from './metrics-snapshot.ts';
-import { isPlatformServer, servicesOf } from './services.ts';
+import { isPlatformServer, serviceNamesOf } from './services.ts';
 
 /** The key of the row that totals all services, except the platform's own servers. */
 const all = '*';
@@ -52,7 +52,7 @@ export function buildConsoleTables(
   );
   const callerViews = callerViewsIn(fresh);
   const edges = edgesOf(processes, scrapes, fresh);
-  const services = [all, ...servicesOf(processes)].map((service) => {
+  const services = [all, ...serviceNamesOf(processes)].map((service) => {
     const own = processes.filter((row) =>
       service === all ? !isPlatformServer(row) : row.service === service,
     );

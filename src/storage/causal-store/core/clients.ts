@@ -6,7 +6,7 @@ import type { Dot, StoreRecord, Write } from './record.ts';
 import { WaitingRequests, WritesAwaitingCopies } from './requests.ts';
 import type { ApplyResult } from './state.ts';
 import { advanceToken, compactToken } from './tokens.ts';
-import { dotsOf, raiseSequence } from './vector.ts';
+import { raiseSequence, recordIdsOf } from './vector.ts';
 
 export interface ClientRequestsOptions {
   readonly ledger: JournaledState;
@@ -221,7 +221,7 @@ export class ClientRequests {
       const { origin, sequence } = nodes.standInFor(applied, dot);
       raiseSequence(freed, origin, sequence);
     }
-    return dotsOf(freed);
+    return recordIdsOf(freed);
   }
 
   #respond(id: unknown, answer: RequestResult): void {

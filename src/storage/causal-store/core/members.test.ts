@@ -3,14 +3,14 @@ import type { Prng } from '../../../foundation/std/index.ts';
 import { forSeeds, pick, shuffled } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
 import { incarnationStartRecord, memberChangeRecord, testId } from '../testing/records.ts';
-import { isAwaitingFirstStart, isExplicitlyBound, Members } from './members.ts';
+import { isAwaitingFirstStart, isExplicitlyBound, ReplicatedMembership } from './members.ts';
 import type { IncarnationStartRecord, MemberChange } from './record.ts';
 
 function changed(
   changes: readonly (MemberChange | IncarnationStartRecord)[],
   list: readonly string[] = [],
-): Members {
-  const members = new Members();
+): ReplicatedMembership {
+  const members = new ReplicatedMembership();
   members.found(list);
   for (const change of changes) {
     if (change.kind === 'opening') members.open(change);
@@ -19,11 +19,11 @@ function changed(
   return members;
 }
 
-function all(members: Members) {
+function all(members: ReplicatedMembership) {
   return new Map([...members.all()].map((each) => [each.address, each]));
 }
 
-function present(members: Members): string[] {
+function present(members: ReplicatedMembership): string[] {
   return members.present().map(({ address }) => address);
 }
 

@@ -55,7 +55,7 @@ export interface Member {
  * The store's membership, as replicated state whose updates commute. An address has two registers: whether it
  * is a member, and which node is bound to it. Each keeps its highest write.
  */
-export class Members {
+export class ReplicatedMembership {
   readonly #members = new Map<string, Member>();
 
   get(address: string): Member | undefined {

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 import type { Dot, IncarnationStartRecord } from './record.ts';
-import { coversDot, type VersionVector } from './vector.ts';
+import { includesRecord, type VersionVector } from './vector.ts';
 
 interface Incarnation {
   readonly origin: string;
@@ -81,7 +81,7 @@ export class NodesByIncarnation {
 
   /** Whether the version vector includes the record with this id, or the records that resubmitted it. */
   covers(vector: VersionVector, dot: Dot): boolean {
-    return coversDot(vector, dot) || this.standInFor(vector, dot) !== dot;
+    return includesRecord(vector, dot) || this.standInFor(vector, dot) !== dot;
   }
 
   /**
@@ -98,13 +98,13 @@ export class NodesByIncarnation {
       reached = reached
         .flatMap((each) => this.#standInsFor(vector, each))
         .filter((by) => isNew(passed, by));
-      standIn = reached.find((by) => coversDot(vector, by)) ?? standIn;
+      standIn = reached.find((by) => includesRecord(vector, by)) ?? standIn;
     }
     return standIn;
   }
 
   #standInsFor(vector: VersionVector, dot: Dot): Dot[] {
-    const isThere = coversDot(vector, dot);
+    const isThere = includesRecord(vector, dot);
     return (this.#standIns.get(dot.origin) ?? [])
       .filter(({ upTo, isAbandoned }) => isAbandoned || (!isThere && upTo >= dot.sequence))
       .map(({ by }) => by);

@@ -4,7 +4,7 @@ import type { ReplicaIdentity } from './notes.ts';
 import type { PeerState } from './peer.ts';
 import type { Dot } from './record.ts';
 import type { State } from './state.ts';
-import { coversDot, sequenceOf } from './vector.ts';
+import { includesRecord, sequenceOf } from './vector.ts';
 
 /**
  * Decides whether to accept records from a replica that has sent its greeting. It must be a member, and still
@@ -86,7 +86,7 @@ export function verdictOnPeer(
  * every record that the claim reports.
  */
 export function confirmsLostRecords(state: State, { forgotten }: VerdictMessage): boolean {
-  return forgotten === undefined || !coversDot(state.applied, forgotten);
+  return forgotten === undefined || !includesRecord(state.applied, forgotten);
 }
 
 /**

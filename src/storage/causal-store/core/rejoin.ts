@@ -12,7 +12,7 @@ import {
 import type { StagedSnapshot } from './scan.ts';
 import { State } from './state.ts';
 import { judgeStaleWrite } from './table.ts';
-import { coversDot, dotsOf, raiseSequence, sequenceOf } from './vector.ts';
+import { includesRecord, raiseSequence, recordIdsOf, sequenceOf } from './vector.ts';
 
 export interface RejoinResult {
   readonly state: State;
@@ -59,7 +59,7 @@ export function planRejoin(
     origin,
     sequence: 1,
     stamp: stampMax,
-    dependencies: dotsOf(state.applied),
+    dependencies: recordIdsOf(state.applied),
     node: becomes.node,
     start: becomes.start,
     address: becomes.address,
@@ -82,7 +82,7 @@ export function planRejoin(
 /** Returns the local writes that the other replicas lack, ordered by version so that every replay agrees. */
 function surplusOf(old: State, covered: ReadonlyMap<string, number>): Write[] {
   const surplus: Write[] = [];
-  for (const write of old.table.writes()) if (!coversDot(covered, write)) surplus.push(write);
+  for (const write of old.table.writes()) if (!includesRecord(covered, write)) surplus.push(write);
   return surplus.sort((one, two) => compareVersions(versionOf(one), versionOf(two)));
 }
 
@@ -90,7 +90,7 @@ function surplusOf(old: State, covered: ReadonlyMap<string, number>): Write[] {
 function abandonedBy(old: State, was: ReplicaIdentity, covered: ReadonlyMap<string, number>): string[] {
   const abandoned = new Set([was.origin]);
   // If the other replicas lack the record that marked an origin as abandoned, it must be marked again.
-  for (const [origin, by] of old.nodes.abandoned) if (!coversDot(covered, by)) abandoned.add(origin);
+  for (const [origin, by] of old.nodes.abandoned) if (!includesRecord(covered, by)) abandoned.add(origin);
   for (const { origin, node } of old.nodes.lives) {
     if (node === was.node && sequenceOf(old.applied, origin) > sequenceOf(covered, origin)) {
       abandoned.add(origin);
@@ -115,9 +115,9 @@ function vouchedBy(
   };
   for (const [origin, sequence] of old.applied) vouch(origin, sequence);
   for (const [origin, { upTo: sequence, by }] of old.nodes.vouched) {
-    if (coversDot(old.applied, by) && !coversDot(covered, by)) vouch(origin, sequence);
+    if (includesRecord(old.applied, by) && !includesRecord(covered, by)) vouch(origin, sequence);
   }
-  return dotsOf(upTo).toSorted((one, other) => (one.origin < other.origin ? -1 : 1));
+  return recordIdsOf(upTo).toSorted((one, other) => (one.origin < other.origin ? -1 : 1));
 }
 
 function setAside(write: Write): Quarantined {

@@ -17,7 +17,7 @@ import { GarbageCollector } from './garbage-collector.ts';
 import { PeerHandshake } from './handshake.ts';
 import { JournaledState, type JournaledStateHooks } from './ledger.ts';
 import type { MemberChange, StoreRecord } from './record.ts';
-import { dotsOf } from './vector.ts';
+import { recordIdsOf } from './vector.ts';
 
 export interface ReplicaOptions {
   /** This replica's address, `host:port`. */
@@ -247,7 +247,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     this.#ledger.write({
       ...this.#head(),
       kind: 'opening',
-      dependencies: dotsOf(applied),
+      dependencies: recordIdsOf(applied),
       node: identity.node,
       start: identity.start,
       address,

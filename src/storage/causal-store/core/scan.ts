@@ -4,7 +4,7 @@ import { decodeRecord, encodeRecord } from '../wire.ts';
 import { readSnapshotTrailer, type SnapshotTrailer, writeSnapshotTrailer } from './header.ts';
 import type { EncodedRecord, Write } from './record.ts';
 import type { State } from './state.ts';
-import { coversDot, type VersionVector } from './vector.ts';
+import { includesRecord, type VersionVector } from './vector.ts';
 
 const chunkKinds = { entries: 1, end: 2, endPiece: 3 } as const;
 
@@ -103,8 +103,8 @@ export class SnapshotScan {
   }
 
   #put(write: Write | undefined, to = this.#writer): void {
-    if (write === undefined || (this.#beyond !== undefined && coversDot(this.#beyond, write))) return;
-    const isStable = coversDot(this.#state.claims.stable, write);
+    if (write === undefined || (this.#beyond !== undefined && includesRecord(this.#beyond, write))) return;
+    const isStable = includesRecord(this.#state.claims.stable, write);
     const bytes = encodeRecord(isStable ? { ...write, dependencies: [] } : write, scratch);
     to.varint(bytes.byteLength);
     to.bytes(bytes);

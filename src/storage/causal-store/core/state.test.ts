@@ -12,7 +12,7 @@ import {
 import type { Dot, StoreRecord } from './record.ts';
 import { emptyStagedSnapshot, SnapshotScan, stageChunk } from './scan.ts';
 import { State } from './state.ts';
-import { coversAll, sequenceOf } from './vector.ts';
+import { includesAllRecords, sequenceOf } from './vector.ts';
 
 const records: readonly StoreRecord[] = [
   incarnationStartRecord('a1', { address: 'x:1', stamp: 1 }),
@@ -43,7 +43,8 @@ function applyAll(state: State, choose: (open: readonly StoreRecord[]) => StoreR
   while (left.length > 0) {
     const open = left.filter(
       ({ origin, sequence, dependencies }) =>
-        sequenceOf(state.applied, origin) === sequence - 1 && coversAll(state.applied, dependencies),
+        sequenceOf(state.applied, origin) === sequence - 1 &&
+        includesAllRecords(state.applied, dependencies),
     );
     const next = choose(open);
     state.apply(next);

@@ -1,5 +1,5 @@
 import { ProgressClaims } from './claims.ts';
-import { Members } from './members.ts';
+import { ReplicatedMembership } from './members.ts';
 import { NodesByIncarnation } from './nodes.ts';
 import type { Dot, StoreRecord } from './record.ts';
 import { KeyTable } from './table.ts';
@@ -22,7 +22,7 @@ const untouched: ApplyResult = { existed: false };
 export class State {
   readonly applied = new Map<string, number>();
   readonly table = new KeyTable();
-  readonly members = new Members();
+  readonly members = new ReplicatedMembership();
   readonly nodes = new NodesByIncarnation();
   readonly claims = new ProgressClaims();
   /** The highest hybrid logical timestamp of any record. */

@@ -5,7 +5,13 @@ import { parseDot, parseDots, testId } from '../testing/records.ts';
 import { ProgressClaims } from './claims.ts';
 import type { Dot } from './record.ts';
 import { advanceToken, compactToken } from './tokens.ts';
-import { coversAll, dotsOf, raiseSequence, sequenceOf, type VersionVector } from './vector.ts';
+import {
+  includesAllRecords,
+  raiseSequence,
+  recordIdsOf,
+  sequenceOf,
+  type VersionVector,
+} from './vector.ts';
 
 describe('advancing a token by a record', () => {
   it('advancing a token keeps the entries that the record does not dominate', () => {
@@ -87,7 +93,7 @@ class History {
   }
 
   claim(origin: string): void {
-    const all = dotsOf(this.appliedAt(origin)).filter((each) => each.origin !== origin);
+    const all = recordIdsOf(this.appliedAt(origin)).filter((each) => each.origin !== origin);
     this.claims.add(this.write(origin, all), all);
   }
 
@@ -106,7 +112,7 @@ it('an advanced token covers the old token and the record in every causally clos
     let token: readonly Dot[] = [];
     for (let step = 0; step < 150; step++) {
       const at = pick(prng, history.origins);
-      const isServed = coversAll(history.appliedAt(at), token);
+      const isServed = includesAllRecords(history.appliedAt(at), token);
       const die = prng.below(10);
       if (die < 2) history.claim(at);
       else if (die < 6 || !isServed) history.deliver(prng);
@@ -121,8 +127,8 @@ it('an advanced token covers the old token and the record in every causally clos
           : { origin, sequence: 1 + prng.below(most) };
         const next = advanceToken(history.claims, token, seen, isOwnWrite ? dependencies : []);
         const covered = history.closureOf(next);
-        expect(coversAll(covered, token)).toBe(true);
-        expect(coversAll(covered, [seen])).toBe(true);
+        expect(includesAllRecords(covered, token)).toBe(true);
+        expect(includesAllRecords(covered, [seen])).toBe(true);
         expect(next.length).toBeLessThanOrEqual(history.origins.length);
         token = next;
       }
@@ -145,13 +151,13 @@ describe('compacting a token with gather', () => {
         const seen = [...history.appliedAt(at)].filter(([, sequence]) => sequence > 0);
         const token = seen.map(([origin, most]) => ({ origin, sequence: 1 + prng.below(most) }));
         const gathered = compactToken(history.claims, at, token);
-        expect(coversAll(history.closureOf(gathered), token)).toBe(true);
+        expect(includesAllRecords(history.closureOf(gathered), token)).toBe(true);
         if (gathered === token) continue;
         gathers++;
         expect(gathered.length).toBeLessThan(token.length);
         const named = gathered.filter((each) => !token.includes(each));
         for (const origin of history.origins) {
-          expect(coversAll(history.appliedAt(origin), named)).toBe(true);
+          expect(includesAllRecords(history.appliedAt(origin), named)).toBe(true);
         }
       }
     });

@@ -1,16 +1,23 @@
 import { expect, it } from 'vitest';
 import { parseDot, parseDots, parseVector } from '../testing/records.ts';
-import { coversAll, coversDot, dominatesVector, dotsOf, raiseSequence, sequenceOf } from './vector.ts';
+import {
+  dominatesVector,
+  includesAllRecords,
+  includesRecord,
+  raiseSequence,
+  recordIdsOf,
+  sequenceOf,
+} from './vector.ts';
 
 it('a vector covers the dots at or below its entries', () => {
   const applied = parseVector('a3 b1');
   expect(sequenceOf(applied, 'nobody')).toBe(0);
-  expect(coversDot(applied, parseDot('a3'))).toBe(true);
-  expect(coversDot(applied, parseDot('a4'))).toBe(false);
-  expect(coversDot(applied, parseDot('c1'))).toBe(false);
-  expect(coversAll(applied, parseDots('a1 b1'))).toBe(true);
-  expect(coversAll(applied, parseDots('a1 b2'))).toBe(false);
-  expect(coversAll(applied, [])).toBe(true);
+  expect(includesRecord(applied, parseDot('a3'))).toBe(true);
+  expect(includesRecord(applied, parseDot('a4'))).toBe(false);
+  expect(includesRecord(applied, parseDot('c1'))).toBe(false);
+  expect(includesAllRecords(applied, parseDots('a1 b1'))).toBe(true);
+  expect(includesAllRecords(applied, parseDots('a1 b2'))).toBe(false);
+  expect(includesAllRecords(applied, [])).toBe(true);
 });
 
 it('a vector includes another that is not ahead for any origin', () => {
@@ -24,5 +31,5 @@ it('raise never lowers an entry of a vector', () => {
   raiseSequence(applied, parseDot('a1').origin, 1);
   raiseSequence(applied, parseDot('b2').origin, 2);
   expect(applied).toEqual(parseVector('a3 b2'));
-  expect(dotsOf(applied)).toEqual(parseDots('a3 b2'));
+  expect(recordIdsOf(applied)).toEqual(parseDots('a3 b2'));
 });

@@ -7,12 +7,12 @@ export function sequenceOf(vector: VersionVector, origin: string): number {
   return vector.get(origin) ?? 0;
 }
 
-export function coversDot(vector: VersionVector, { origin, sequence }: Dot): boolean {
+export function includesRecord(vector: VersionVector, { origin, sequence }: Dot): boolean {
   return sequenceOf(vector, origin) >= sequence;
 }
 
-export function coversAll(vector: VersionVector, dots: Iterable<Dot>): boolean {
-  for (const dot of dots) if (!coversDot(vector, dot)) return false;
+export function includesAllRecords(vector: VersionVector, dots: Iterable<Dot>): boolean {
+  for (const dot of dots) if (!includesRecord(vector, dot)) return false;
   return true;
 }
 
@@ -26,6 +26,6 @@ export function raiseSequence(vector: Map<string, number>, origin: string, seque
   if (sequence > sequenceOf(vector, origin)) vector.set(origin, sequence);
 }
 
-export function dotsOf(vector: VersionVector): Dot[] {
+export function recordIdsOf(vector: VersionVector): Dot[] {
   return Array.from(vector, ([origin, sequence]) => ({ origin, sequence }));
 }

@@ -3,7 +3,7 @@ import { segmentName, snapshotName } from '../names.ts';
 import type { JournalLocation } from '../place.ts';
 import type { DiskSteps } from '../steps.ts';
 import { verifySnapshot } from './snapshot.ts';
-import type { SurveyedSegment } from './survey.ts';
+import type { InspectedSegment } from './survey.ts';
 import { replayRecords } from './walk.ts';
 
 /** Where a replay starts: at a snapshot, or at the empty state. */
@@ -28,7 +28,7 @@ export type ReplayStart =
  */
 export function* chooseReplayStart(
   place: JournalLocation,
-  segments: readonly SurveyedSegment[],
+  segments: readonly InspectedSegment[],
   snapshots: readonly number[],
 ): DiskSteps<ReplayStart> {
   const damage: Damage[] = [];
@@ -55,7 +55,7 @@ export function* chooseReplayStart(
 }
 
 /** Reports damage if the first records are gone and no snapshot replaces them. */
-function missingSnapshot([first]: readonly SurveyedSegment[]): Damage | undefined {
+function missingSnapshot([first]: readonly InspectedSegment[]): Damage | undefined {
   if (first?.kind !== 'begun' || first.first === 0) return undefined;
   const file = segmentName(first.number);
   const what = `records 0 to ${first.first - 1} are missing before it, and no snapshot covers them`;

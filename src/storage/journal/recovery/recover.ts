@@ -7,7 +7,7 @@ import { chooseReplayStart, type ReplayStart } from './beginning.ts';
 import { Quarantine } from './quarantine.ts';
 import { makeLastWriteDurable } from './secure.ts';
 import { readSnapshot } from './snapshot.ts';
-import { readSegmentHeader, type SurveyedSegment } from './survey.ts';
+import { type InspectedSegment, readSegmentHeader } from './survey.ts';
 import { replayRecords } from './walk.ts';
 
 export type RecoveryResult =
@@ -87,7 +87,7 @@ export function* recoverJournal(options: RecoverOptions, replay: Replay): DiskSt
     damage: damage === undefined ? beginning.damage : [...beginning.damage, damage],
     segmentIndex: new SegmentIndex(
       segments.filter(
-        (each): each is SegmentStart & SurveyedSegment => each.kind === 'begun' && !gone.includes(each),
+        (each): each is SegmentStart & InspectedSegment => each.kind === 'begun' && !gone.includes(each),
       ),
       listing.snapshots.filter((each) => !unusable.includes(each)),
     ),
@@ -98,7 +98,7 @@ export function* recoverJournal(options: RecoverOptions, replay: Replay): DiskSt
 function* replayFrom(
   place: JournalLocation,
   beginning: Extract<ReplayStart, { kind: 'found' }>,
-  segments: readonly SurveyedSegment[],
+  segments: readonly InspectedSegment[],
   replay: Replay,
 ) {
   const { position, chunks } = beginning;
@@ -114,11 +114,11 @@ function* replayFrom(
 }
 
 type SurveyedAll =
-  | { readonly kind: 'surveyed'; readonly segments: readonly SurveyedSegment[] }
+  | { readonly kind: 'surveyed'; readonly segments: readonly InspectedSegment[] }
   | { readonly kind: 'newer'; readonly name: string };
 
 function* surveyAll(place: JournalLocation, numbers: readonly number[]): DiskSteps<SurveyedAll> {
-  const segments: SurveyedSegment[] = [];
+  const segments: InspectedSegment[] = [];
   const unused: string[] = [];
   for (const number of numbers) {
     const found = yield* readSegmentHeader(place, number);

@@ -6,12 +6,12 @@ import { awaitDiskOperation, type DiskSteps } from '../steps.ts';
 import { blockBytes, isZero, readBlock } from '../wire.ts';
 
 /** A segment that has records, or is damaged where it should have some. */
-export type SurveyedSegment =
+export type InspectedSegment =
   | { readonly kind: 'begun'; readonly number: number; readonly first: number }
   | { readonly kind: 'damaged'; readonly number: number; readonly what: string };
 
 export type SegmentHeaderResult =
-  | SurveyedSegment
+  | InspectedSegment
   /** The segment has only zeros: it was preallocated but never written. */
   | { readonly kind: 'unused'; readonly number: number }
   | { readonly kind: 'newer'; readonly number: number; readonly version: number };

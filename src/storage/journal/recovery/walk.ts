@@ -5,7 +5,7 @@ import { type JournalLocation, withFile } from '../place.ts';
 import { awaitDiskOperation, type DiskSteps } from '../steps.ts';
 import { containsLaterWrite } from '../wire.ts';
 import { type ReadFramesResult, type RecordVisitor, readFrames } from './frames.ts';
-import { isZeroFrom, type SurveyedSegment } from './survey.ts';
+import { type InspectedSegment, isZeroFrom } from './survey.ts';
 
 export interface ReplayResult {
   /** Position of the first missing record. */
@@ -14,7 +14,7 @@ export interface ReplayResult {
   readonly lastWrite: LastWrite | undefined;
   readonly damage: Damage | undefined;
   /** The segments from the damaged one on. */
-  readonly damaged: readonly SurveyedSegment[];
+  readonly damaged: readonly InspectedSegment[];
 }
 
 /** The byte range of a write in a segment. */
@@ -31,11 +31,11 @@ export interface LastWrite {
  */
 export function* replayRecords(
   place: JournalLocation,
-  segments: readonly SurveyedSegment[],
+  segments: readonly InspectedSegment[],
   position: number,
   visit: RecordVisitor,
 ): DiskSteps<ReplayResult> {
-  const startsBy = (each: SurveyedSegment): boolean => each.kind === 'begun' && each.first <= position;
+  const startsBy = (each: InspectedSegment): boolean => each.kind === 'begun' && each.first <= position;
   const needed = segments.slice(Math.max(0, segments.findLastIndex(startsBy)));
   const [start] = needed;
   let expected = start?.kind === 'begun' && start.first <= position ? start.first : position;
@@ -60,8 +60,8 @@ export function* replayRecords(
 
 function* readSegment(
   place: JournalLocation,
-  segment: SurveyedSegment,
-  at: { readonly expected: number; readonly next: SurveyedSegment | undefined },
+  segment: InspectedSegment,
+  at: { readonly expected: number; readonly next: InspectedSegment | undefined },
   visit: RecordVisitor,
 ): DiskSteps<ReadFramesResult> {
   const { expected, next } = at;
@@ -91,9 +91,9 @@ function* readSegment(
 
 function* whereIs(
   place: JournalLocation,
-  segment: SurveyedSegment,
+  segment: InspectedSegment,
   from: { readonly offset: number; readonly sequence: number },
-  later: readonly SurveyedSegment[],
+  later: readonly InspectedSegment[],
 ): DiskSteps<Damage['where']> {
   if (later.some((each) => each.kind === 'begun')) return 'middle';
   return yield* withFile(place, segmentName(segment.number), function* (file: DiskFile) {

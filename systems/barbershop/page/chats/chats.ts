@@ -1,15 +1,15 @@
 import { chatApi } from '../session/clients.ts';
 import { session } from '../session/session.ts';
-import { Store } from '../store.ts';
+import { ObservableStore } from '../store.ts';
 import { Conversation } from './conversation.ts';
 import { outbox, unsentMessagesOf } from './outbox.ts';
 import type { Chat, Message } from './wire.ts';
 
 /** The signed-in user's chats, most recent first. Undefined until they are loaded. */
-export const chats = new Store<readonly Chat[] | undefined>(undefined);
+export const chats = new ObservableStore<readonly Chat[] | undefined>(undefined);
 
 /** Whether the last attempt to load the chats failed. */
-export const hasRefreshFailed: Store<boolean> = new Store(false);
+export const hasRefreshFailed: ObservableStore<boolean> = new ObservableStore(false);
 
 export async function refreshChats(): Promise<void> {
   const userId = session.value?.userId;

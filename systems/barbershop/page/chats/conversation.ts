@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import { chatApi } from '../session/clients.ts';
 import { session } from '../session/session.ts';
-import { Store } from '../store.ts';
+import { ObservableStore } from '../store.ts';
 import { Connection } from './connection.ts';
 import {
   addUnsentMessage,
@@ -35,7 +35,7 @@ const initial: ConversationState = {
 
 /** The state of one chat: its history, live messages and unsent messages. */
 export class Conversation {
-  readonly talk: Store<ConversationState> = new Store(initial);
+  readonly talk: ObservableStore<ConversationState> = new ObservableStore(initial);
   readonly #chat: Chat;
   readonly #userId = session.value?.userId;
   /** The members' names as they appear in messages. */

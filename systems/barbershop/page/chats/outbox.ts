@@ -1,5 +1,5 @@
 import { session } from '../session/session.ts';
-import { readStored, Store } from '../store.ts';
+import { ObservableStore, readStored } from '../store.ts';
 
 /**
  * An unacknowledged message. It is stored where a reload and other tabs find it. Its id makes it safe to send
@@ -16,7 +16,7 @@ export interface UnsentMessage {
 const storageKey = (): string => `barbershop.outbox.${session.value?.userId}`;
 const read = (): readonly UnsentMessage[] => readStored(storageKey()) ?? [];
 
-export const outbox: Store<readonly UnsentMessage[]> = new Store(read());
+export const outbox: ObservableStore<readonly UnsentMessage[]> = new ObservableStore(read());
 
 session.subscribe(() => outbox.set(read()));
 addEventListener('storage', ({ key }) => {

@@ -1,4 +1,4 @@
-import { readStored, Store } from '../store.ts';
+import { ObservableStore, readStored } from '../store.ts';
 
 /**
  * The signed-in user. The session is stored where all tabs and a reload find it: a token lasts only minutes,
@@ -19,10 +19,10 @@ const key = 'barbershop.session';
 
 const read = (): Session | undefined => readStored(key);
 
-export const session: Store<Session | undefined> = new Store(read());
+export const session: ObservableStore<Session | undefined> = new ObservableStore(read());
 
 /** Why the user has to sign in again, unless they signed out themselves. */
-export const signOutReason = new Store<string | undefined>(undefined);
+export const signOutReason = new ObservableStore<string | undefined>(undefined);
 
 addEventListener('storage', ({ key: changed }) => {
   if (changed === key || changed === null) session.set(read());

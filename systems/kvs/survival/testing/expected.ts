@@ -1,6 +1,6 @@
 import { until } from 'holdfast/service/testing';
 import { expect } from 'vitest';
-import { type Cluster, del, get, metadataOf, put } from '../../testing/cluster.ts';
+import { type Cluster, deleteKey, get, metadataOf, put } from '../../testing/cluster.ts';
 import type { Instance } from '../../testing/instance.ts';
 import { limits } from './limits.ts';
 
@@ -27,7 +27,7 @@ export class TrackingClient {
   async delete(prefix: string, count: number, at: readonly Instance[]): Promise<void> {
     for (let number = 0; number < count; number++) {
       const key = `${prefix}${number}`;
-      await this.#until(at, number, (replica) => del(replica, key, this.#metadata));
+      await this.#until(at, number, (replica) => deleteKey(replica, key, this.#metadata));
       this.#values.set(key, undefined);
     }
   }

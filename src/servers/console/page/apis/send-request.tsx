@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import type { OperationSummary } from '../../../../application/api/index.ts';
-import type { FormRequest, FormResponse } from '../../sending.ts';
+import type { ApiFormRequest, ApiFormResponse } from '../../sending.ts';
 import { requestConsole } from '../live/request.ts';
 import { Link } from '../parts/link.tsx';
 import { formFieldsOf, type InputFormField, inputFromForm, parseHeaderLines } from './fields.ts';
@@ -35,10 +35,10 @@ export function SendRequest({ service, operations }: SendRequestProps) {
 }
 
 function Form({ service, operation }: { readonly service: string; readonly operation: OperationSummary }) {
-  const [outcome, setOutcome] = useState<FormResponse | Error | 'sending'>();
+  const [outcome, setOutcome] = useState<ApiFormResponse | Error | 'sending'>();
   const fields = formFieldsOf(operation.request?.input);
-  const send = async (data: FormData): Promise<FormResponse> => {
-    const body: FormRequest = {
+  const send = async (data: FormData): Promise<ApiFormResponse> => {
+    const body: ApiFormRequest = {
       input: inputFromForm(fields, data.getAll('field').map(String)),
       user: String(data.get('user') ?? ''),
       headers: parseHeaderLines(String(data.get('headers'))),
@@ -100,7 +100,7 @@ function Control({ name = 'input', isRequired, type, choices, hint }: InputFormF
   );
 }
 
-function Response({ status, instance, headers, body, isCut, traceId }: FormResponse) {
+function Response({ status, instance, headers, body, isCut, traceId }: ApiFormResponse) {
   const lines = Object.entries(headers).flatMap(([name, all]) =>
     [all].flat().map((each) => `${name}: ${each}`),
   );

@@ -1,4 +1,4 @@
-import { servicesOf } from '../../core/services.ts';
+import { serviceNamesOf } from '../../core/services.ts';
 import type { EffectiveConfig } from '../../effective.ts';
 import { useObservable } from '../live/cell.ts';
 import { displayedTimeMs, useShownInstances } from '../live/past.ts';
@@ -11,7 +11,7 @@ import { SettingTables } from './setting-tables.tsx';
 
 /** Shows a service's effective settings, which of them differ from the defaults, and rejected changes. */
 export function ConfigScreen() {
-  const services = servicesOf(useShownInstances());
+  const services = serviceNamesOf(useShownInstances());
   const given = useQuery().get('service');
   const chosen = given ?? (services.includes('gateway') ? 'gateway' : services[0]);
   const isPast = useObservable(displayedTimeMs) !== undefined;

@@ -23,7 +23,7 @@ const look = {
 };
 
 /** Shows the log volume over time, by level. */
-export function Histogram({ counts }: { readonly counts: LogCounts }) {
+export function LogHistogram({ counts }: { readonly counts: LogCounts }) {
   const { timesMs, stepMs, histogram, total } = counts;
   const values = layers.map(([, levels]) =>
     timesMs.map((_, index) => levels.reduce((sum, level) => sum + (histogram[level]?.[index] ?? 0), 0)),

@@ -10,7 +10,7 @@ import { Link } from '../parts/link.tsx';
 import { SearchBox } from '../parts/search-box.tsx';
 import { useQuery, withParameter } from '../place.ts';
 import { collectorQueryOf, withTimeRange } from './filter.ts';
-import { Histogram } from './histogram.tsx';
+import { LogHistogram } from './histogram.tsx';
 import { LogList } from './log-list.tsx';
 import { useLogLines } from './use-lines.ts';
 
@@ -49,7 +49,7 @@ export function LogsScreen() {
             <Facet name="instance" counted={counts?.instances} />
           </aside>
           <div>
-            {counts !== undefined && counts.total > 0 && <Histogram counts={counts} />}
+            {counts !== undefined && counts.total > 0 && <LogHistogram counts={counts} />}
             {left > 0 && (
               <p className="scope">
                 {formatCount(left)} more lines were skipped: the log rate is too high.

@@ -1,4 +1,4 @@
-import { servicesOf } from '../../core/services.ts';
+import { serviceNamesOf } from '../../core/services.ts';
 import type { EdgeRow, InstanceRow } from '../../wire.ts';
 
 /** The positions on the map, in pixels. Callers are to the left of the services they call. */
@@ -41,7 +41,7 @@ export function layOutMap(
   edges: readonly EdgeRow[],
   width: number,
 ): MapLayout {
-  const services = servicesOf(instances);
+  const services = serviceNamesOf(instances);
   const known = edges.filter(
     ({ caller, service }) => caller !== service && services.includes(caller) && services.includes(service),
   );
