@@ -17,6 +17,8 @@ export const limits = {
   /** How long a consumer's request waits for events, and how much longer for the response. */
   waitMs: 1_000,
   responseGraceMs: 2_000,
+  /** The wait of a consumer that has had no event for `idleAfterMs`, which keeps an idle process cheap. */
+  idleWaitMs: 3_000,
   /**
    * A consumer that has caught up pauses for the time that its last page took beyond `quickPageMs`, and at
    * most `restMsMax`.
@@ -30,13 +32,14 @@ export const limits = {
    * `idleAfterMs`.
    */
   idlePollMs: 100,
-  listeningPollMs: 500,
+  listeningPollMs: 1_000,
   idleAfterMs: 2_000,
   /** How often a producer records a consumer's position: when it has moved, and when it has not. */
   acknowledgeMs: 500,
   acknowledgeIdleMs: 10_000,
-  /** How often the metrics are read from the database. */
+  /** How often the metrics are read from the database, and how often while they do not change. */
   upkeepMs: 2_000,
+  idleUpkeepMs: 5_000,
 
   /** A consumer commits after this long, which bounds how long it holds locks. */
   batchMs: 25,

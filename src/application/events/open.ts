@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { RequestOptions } from '../../network/calls/index.ts';
@@ -12,7 +13,7 @@ import { limits } from './limits.ts';
 import { eventMetrics } from './metrics.ts';
 import { type AnyEventOptions, planConsumers } from './options.ts';
 import { Producer } from './producer/producer.ts';
-import { repeat } from './repeat.ts';
+import { pause, repeat } from './repeat.ts';
 import { migrate } from './schema.ts';
 import { type EventsStatus, feedPath, type Page } from './wire.ts';
 
@@ -58,9 +59,13 @@ export async function open(
   const tasks = [
     group &&
       repeat(host.clock, limits.trimMs, (signal) => trimReceipts(service, scope, signal).catch(warn)),
-    repeat(host.clock, limits.upkeepMs, async () => {
+    repeat(host.clock, limits.upkeepMs, async (signal) => {
+      const before = metrics.status;
       // The database reports its own outages.
       metrics.status = await status().catch(() => ({ consumers: [] }));
+
+      const isUnchanged = isDeepStrictEqual(metrics.status, before);
+      if (isUnchanged) await pause(host.clock, limits.idleUpkeepMs - limits.upkeepMs, signal);
     }),
     producer &&
       repeat(host.clock, Math.min(limits.trimMs, eventRetentionMs), () =>
@@ -88,17 +93,11 @@ const hints: Readonly<Record<number, string>> = {
 
 function puller(send: SendPull, { env: { clusterKey } }: ServiceContext): WorkerParts['pull'] {
   const headers = keyHeaders(clusterKey);
-  const timeoutMs = limits.waitMs + limits.responseGraceMs;
-  const terms = {
-    method: 'POST',
-    path: feedPath,
-    headers,
-    timeoutMs,
-    attemptTimeoutMs: timeoutMs,
-    idempotent: true,
-  };
+  const terms = { method: 'POST', path: feedPath, headers, idempotent: true };
+
   return async (source, json, signal) => {
-    const response = await send(source, { ...terms, json, signal });
+    const timeoutMs = Math.max(limits.waitMs, json.waitMs) + limits.responseGraceMs;
+    const response = await send(source, { ...terms, timeoutMs, attemptTimeoutMs: timeoutMs, json, signal });
     if (response.status === 200) return response.json() as Page;
     const hint = hints[response.status] ?? '';
     throw new HoldfastError('unavailable', `${source} responded with status ${response.status}.${hint}`);

@@ -64,13 +64,16 @@ export class PartitionWorker {
   async #run(signal: AbortSignal): Promise<void> {
     const { clock } = this.#parts.scope.host;
     let cursor = await this.#store.load();
+    let activeAtMs = clock.nowMs();
 
     while (!signal.aborted) {
       cursor = await this.#retryDue(cursor, signal);
 
       const pulledAt = cursor.row;
-      const page = await this.#pull(cursor, signal);
+      const isIdle = !cursor.hasParked && clock.nowMs() - activeAtMs > limits.idleAfterMs;
+      const page = await this.#pull(cursor, isIdle ? limits.idleWaitMs : limits.waitMs, signal);
       const startMs = clock.nowMs();
+      if (page.next !== pulledAt.position) activeAtMs = startMs;
 
       // Another worker may have moved the cursor during the pull. A transactional handler finds that out
       // when it saves the cursor, and rolls back. In every other case the cursor is reloaded first.
@@ -91,7 +94,7 @@ export class PartitionWorker {
     }
   }
 
-  #pull({ row, dueMs }: Cursor, signal: AbortSignal): Promise<Page> {
+  #pull({ row, dueMs }: Cursor, waitMs: number, signal: AbortSignal): Promise<Page> {
     const { name, source, types, partitions } = this.#plan;
     const untilRetryMs = dueMs - this.#nowMs();
 
@@ -103,7 +106,7 @@ export class PartitionWorker {
       stream: row.stream,
       after: row.position,
       mark: row.mark,
-      waitMs: Math.max(0, Math.min(limits.waitMs, untilRetryMs)),
+      waitMs: Math.max(0, Math.min(waitMs, untilRetryMs)),
     };
     return this.#parts.pull(source, pull, signal);
   }

@@ -169,7 +169,7 @@ export class Producer {
         end();
       };
       const waiter = { mark, head, end, fail };
-      const timer = this.#context.host.clock.setTimer(Math.min(waitMs, limits.waitMs), end);
+      const timer = this.#context.host.clock.setTimer(Math.min(waitMs, limits.idleWaitMs), end);
       this.#waiters.add(waiter);
       if (!this.#isWatching) void this.#watch();
     });
