@@ -2,7 +2,7 @@ import type { Database } from 'holdfast/database';
 import { type DatabasePlace, openDatabase } from 'holdfast/database';
 import { enablePublishing } from 'holdfast/events';
 import { nodeHost } from 'holdfast/host/node';
-import { Inbox } from '../../systems/barbershop/chat/inbox.ts';
+import { MessageWriteBatcher } from '../../systems/barbershop/chat/inbox.ts';
 import { Messages } from '../../systems/barbershop/chat/messages.ts';
 import { migrations, type Tables } from '../../systems/barbershop/chat/schema.ts';
 import { chatEvents } from '../../systems/barbershop/events.ts';
@@ -19,7 +19,7 @@ export async function measureStoring(place: DatabasePlace): Promise<number> {
   await enablePublishing(database, chatEvents, host);
   try {
     const chatIds = await makeChats(database);
-    const inbox = new Inbox(new Messages(database, clock), clock, () => {});
+    const inbox = new MessageWriteBatcher(new Messages(database, clock), clock, () => {});
     const perS: number[] = [];
     for (let round = 1; round <= storingRounds; round++) perS.push(await storeFor(inbox, chatIds, round));
     return median(perS);
@@ -37,7 +37,11 @@ async function makeChats(database: Database<Tables>): Promise<readonly number[]>
   return (await database.insertInto('chats').values(rows).returning('id').execute()).map(({ id }) => id);
 }
 
-async function storeFor(inbox: Inbox, chatIds: readonly number[], round: number): Promise<number> {
+async function storeFor(
+  inbox: MessageWriteBatcher,
+  chatIds: readonly number[],
+  round: number,
+): Promise<number> {
   const fromMs = performance.now();
   let stored = 0;
   const keepPosting = async (_: unknown, writer: number): Promise<void> => {

@@ -12,7 +12,7 @@ import {
 import { resolveDeadLetters } from './consumer/dead-letters.ts';
 import { limits } from './limits.ts';
 import type { Producer } from './producer/producer.ts';
-import { type EventsStatus, eventsPath, feedPath, type Pull } from './wire.ts';
+import { type EventsRequest, type EventsStatus, eventsPath, feedPath } from './wire.ts';
 
 interface Parts {
   readonly service: string;
@@ -66,7 +66,7 @@ function internal(
   return internalEndpoint(method, path, ({ body }) => handle(Object(body)));
 }
 
-function pullIn(body: Record<string, unknown>): Pull {
+function pullIn(body: Record<string, unknown>): EventsRequest {
   const { consumer, names, part, parts, stream, after, committed = after, waitMs, mark = '' } = body;
   const isCursor =
     typeof stream === 'string' && typeof mark === 'string' && /^(\d{1,15}:\d{1,16})?$/.test(mark);
@@ -75,7 +75,7 @@ function pullIn(body: Record<string, unknown>): Pull {
   const isPartition = isWhole(part) && isWhole(parts) && part < parts && parts <= limits.partitionsMax;
   const areWholeNumbers = [after, committed, waitMs].every(isWhole);
   if (areNames && isPartition && isCursor && areWholeNumbers) {
-    return body as unknown as Pull;
+    return body as unknown as EventsRequest;
   }
   throw malformed('{"consumer","names","part","parts","stream","after","waitMs"}');
 }

@@ -5,7 +5,7 @@ import type { RequestOptions } from '../../network/calls/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import type { EventType, Received } from './event.ts';
 import { limits } from './limits.ts';
-import { type EventsStatus, eventsPath, feedPath, type Page, type Pull } from './wire.ts';
+import { type EventPage, type EventsRequest, type EventsStatus, eventsPath, feedPath } from './wire.ts';
 
 /** A position in a producer's events. The beginning is `{ stream: '', position: 0 }`. */
 export interface FeedCursor {
@@ -70,7 +70,7 @@ export function openFeed<const Types extends readonly EventType[]>(
       }
     },
     async read({ stream, position, mark }, { committed, signal }) {
-      const json: Pull = {
+      const json: EventsRequest = {
         ...{ consumer: `${name}/${consumer}`, names: [...types.keys()], part: 0, parts: 1, waitMs: 0 },
         ...{
           stream,
@@ -79,7 +79,7 @@ export function openFeed<const Types extends readonly EventType[]>(
           committed: committed.stream === stream ? committed.position : 0,
         },
       };
-      const page = (await send({ method: 'POST', path: feedPath, json, signal })) as Page;
+      const page = (await send({ method: 'POST', path: feedPath, json, signal })) as EventPage;
       const events: unknown[] = [];
       for (const { id, name, key, payload, created } of page.events) {
         const result = await validateJson(types.get(name) as EventType['payload'], JSON.parse(payload));

@@ -15,7 +15,7 @@ import { type AnyEventOptions, planConsumers } from './options.ts';
 import { Producer } from './producer/producer.ts';
 import { pause, repeat } from './repeat.ts';
 import { migrate } from './schema.ts';
-import { type EventsStatus, feedPath, type Page } from './wire.ts';
+import { type EventPage, type EventsStatus, feedPath } from './wire.ts';
 
 /** Sends one request to a service, like `calls.request`. */
 type SendPull = (
@@ -98,7 +98,7 @@ function puller(send: SendPull, { env: { clusterKey } }: ServiceContext): Worker
   return async (source, json, signal) => {
     const timeoutMs = Math.max(limits.waitMs, json.waitMs) + limits.responseGraceMs;
     const response = await send(source, { ...terms, timeoutMs, attemptTimeoutMs: timeoutMs, json, signal });
-    if (response.status === 200) return response.json() as Page;
+    if (response.status === 200) return response.json() as EventPage;
     const hint = hints[response.status] ?? '';
     throw new HoldfastError('unavailable', `${source} responded with status ${response.status}.${hint}`);
   };

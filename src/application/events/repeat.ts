@@ -15,12 +15,16 @@ export function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promi
 }
 
 /** Background work. `close` resolves when the current round has ended. */
-export interface Task {
+export interface RepeatedTask {
   close(): Promise<void>;
 }
 
 /** Runs `work` now and then again after each pause, until it is closed. `work` must not reject. */
-export function repeat(clock: Clock, pauseMs: number, work: (signal: AbortSignal) => Promise<void>): Task {
+export function repeat(
+  clock: Clock,
+  pauseMs: number,
+  work: (signal: AbortSignal) => Promise<void>,
+): RepeatedTask {
   const closing = new AbortController();
   const { signal } = closing;
   const running = (async () => {

@@ -70,7 +70,7 @@ export interface Partition {
   part: number;
 }
 
-export const ownTables = (from: Queryable): Kysely<Tables> => bookkeeping(from);
+export const eventTables = (from: Queryable): Kysely<Tables> => bookkeeping(from);
 
 /**
  * Runs a READ COMMITTED transaction. Its statements take row locks, so it needs no serializable isolation.
@@ -81,7 +81,7 @@ export function inTransaction<T>(
   accessMode?: AccessMode,
 ): Promise<T> {
   const builder = database.transaction().setIsolationLevel('read committed');
-  return (accessMode ? builder.setAccessMode(accessMode) : builder).execute((tx) => work(ownTables(tx)));
+  return (accessMode ? builder.setAccessMode(accessMode) : builder).execute((tx) => work(eventTables(tx)));
 }
 
 export async function migrate<T>(database: Database<T>): Promise<void> {

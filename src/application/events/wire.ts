@@ -2,7 +2,7 @@ import { eventsPath } from '../../foundation/std/index.ts';
 
 export { eventsPath };
 
-/** A consumer posts a `Pull` here, and the producer responds with a `Page`. */
+/** A consumer posts a `EventsRequest` here, and the producer responds with a `EventPage`. */
 export const feedPath = `${eventsPath}/v1/feed`;
 
 /**
@@ -11,7 +11,7 @@ export const feedPath = `${eventsPath}/v1/feed`;
  */
 type Mark = string;
 
-export interface Pull {
+export interface EventsRequest {
   /** `<service>/<consumer>` */
   readonly consumer: string;
   readonly names: readonly string[];
@@ -27,7 +27,7 @@ export interface Pull {
   readonly waitMs: number;
 }
 
-export interface Page {
+export interface EventPage {
   /** A random name of the producer's log. It changes when the producer's database is created anew. */
   readonly stream: string;
   readonly events: readonly StoredEvent[];

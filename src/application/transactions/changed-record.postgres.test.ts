@@ -1,11 +1,12 @@
 // On PostgreSQL a local step stores its saga's record with the commit, without seeing whether that worked.
 import { expect, it } from 'vitest';
 import { sql } from '../../storage/database/index.ts';
-import { limits as databaseLimits } from '../../storage/database/limits.ts';
 import { newPostgres } from '../../storage/database/testing/postgres/index.ts';
 import { defineSaga } from './index.ts';
 import { note, notes, poll, table } from './testing/acceptance.ts';
 import { openStage } from './testing/stage.ts';
+
+const defaultPoolSize = 10;
 
 /** Runs `meanwhile` while the step `finish` has read its record, and waits for a connection. */
 async function whileWaitingForConnection(meanwhile) {
@@ -21,7 +22,7 @@ async function whileWaitingForConnection(meanwhile) {
   const id = await shop.saga.start();
 
   const begin = () => shop.database.startTransaction().execute();
-  const holders = await Promise.all(Array.from({ length: databaseLimits.connectionsMax }, begin));
+  const holders = await Promise.all(Array.from({ length: defaultPoolSize }, begin));
   paid.resolve();
   await further.saga.wait(id, { until: 'pay' });
   await meanwhile(further, id);

@@ -12,7 +12,11 @@ import { errorText, usageError } from './errors.ts';
 import { limits } from './limits.ts';
 
 /** Rejects with `invalid_argument` if the value does not match, or would not arrive as it is. */
-export async function storable(schema: Schema | undefined, value: unknown, what: string): Promise<unknown> {
+export async function toStorableValue(
+  schema: Schema | undefined,
+  value: unknown,
+  what: string,
+): Promise<unknown> {
   const result = await encodeOutput(schema, value);
   if (result.problems !== undefined) {
     throw new HoldfastError('invalid_argument', `Invalid input: ${describeProblems(result.problems)}`);
@@ -31,11 +35,11 @@ export type StoredResult = Pick<StepRecord, 'result' | 'lost'>;
 export async function storableResult(schema: Schema | undefined, value: unknown): Promise<StoredResult> {
   try {
     if (isVast(value)) throw usageError(`It has more than ${limits.valueLengthMax} fields.`);
-    if (schema !== undefined) return { result: await storable(schema, value, 'It') };
+    if (schema !== undefined) return { result: await toStorableValue(schema, value, 'It') };
     const { json, problems } = toJsonQuickly(value);
     // A bigint is kept as a number or a string, and an instance as its own fields, if it has any.
     const lost = problems.filter(({ field }) => isEmpty(at(json, pathOf(field))));
-    return { result: await storable(undefined, json, 'It'), ...(lost.length > 0 && { lost }) };
+    return { result: await toStorableValue(undefined, json, 'It'), ...(lost.length > 0 && { lost }) };
   } catch (error) {
     return { lost: [{ field: '', message: errorText(error) }] };
   }

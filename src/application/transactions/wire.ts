@@ -69,7 +69,7 @@ export interface HeldLocks {
   readonly sinceMs: number;
 }
 
-export const Inquiry = z.object({ log: id, ids: z.array(id).max(1_000) });
+export const DecisionInquiry = z.object({ log: id, ids: z.array(id).max(1_000) });
 
 /** A transaction that the log does not have is left out. */
 export type InquiryResponse = Readonly<Record<string, 'commit' | 'abort' | 'undecided'>>;

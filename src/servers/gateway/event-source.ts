@@ -8,7 +8,7 @@ const passingStatuses = [429, 502, 503, 504];
  * A browser's `EventSource` reconnects when a stream ends, but gives up for good at any status except 200.
  * Returns an empty stream in place of a refusal that will pass, if the request comes from one.
  */
-export function reconnectionFor(
+export function eventSourceRetryResponse(
   { reader }: ClientConnection,
   refused: Refusal,
 ): GatewayResponse | undefined {

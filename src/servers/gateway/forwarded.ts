@@ -15,13 +15,13 @@ export interface ClientOrigin {
  * Forwarding headers count only from a trusted proxy, because any client can write them. `prefix` is what the
  * route stripped from the path.
  */
-export function originOf(
+export function clientOriginOf(
   { address, reader, socket }: ClientConnection,
   isTrusted: boolean,
   prefix: string,
 ): ClientOrigin {
   const forwardedValues = isTrusted ? (name: string) => valuesOf(reader.head, name) : undefined;
-  const origin = originFrom(address, reader.host, isHttpsClient(socket), forwardedValues);
+  const origin = clientOriginFromHeaders(address, reader.host, isHttpsClient(socket), forwardedValues);
   const whole = (forwardedValues?.('x-forwarded-prefix')[0]?.replace(/\/$/, '') ?? '') + prefix;
   return whole === ''
     ? origin
@@ -29,7 +29,7 @@ export function originOf(
 }
 
 /** `forwardedValues` returns the values of a trusted header. */
-export function originFrom(
+export function clientOriginFromHeaders(
   address: string,
   ownHost: string | undefined,
   isSecure: boolean,

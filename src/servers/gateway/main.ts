@@ -3,7 +3,7 @@ import { faultsAllowedBy, nodeHost } from '../../foundation/host/node/index.ts';
 import { openGatewaySource } from './config/index.ts';
 import { gateway } from './service.ts';
 import { readPortSharing } from './workers/port-sharing.ts';
-import { createSharing } from './workers/sharing.ts';
+import { createCrossWorkerState } from './workers/sharing.ts';
 
 const opened = await openGatewaySource(process.env).then(
   (source) => () => source,
@@ -14,6 +14,6 @@ const opened = await openGatewaySource(process.env).then(
 const source = exitOnBadUsage(opened);
 const { workers, port, sharesPort } = exitOnBadUsage(() => readPortSharing(process.env));
 const host = nodeHost({ faultsAllowed: faultsAllowedBy(process.env) });
-const sharing = await createSharing(workers, host.random);
+const sharing = await createCrossWorkerState(workers, host.random);
 const workersAt = workers > 1 ? port : undefined;
 await runService(gateway(source, { sharing, workersAt }), { host, port, sharesPort });

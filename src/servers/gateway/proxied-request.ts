@@ -16,16 +16,16 @@ import type { RouteRules } from './config/index.ts';
 import { type Client, hashKey } from './core/client.ts';
 import { corsFields } from './core/cors.ts';
 import type { FoundRoute } from './core/route-table.ts';
-import { reconnectionFor } from './event-source.ts';
+import { eventSourceRetryResponse } from './event-source.ts';
 import type { ForwardedAttempt } from './forward/attempt.ts';
 import { bodyTooLarge, type ClientConnection } from './forward/client.ts';
-import { Forwarding, type ForwardingObserver } from './forward/forwarding.ts';
-import { droppedFromRequests, droppedWithToken } from './forward/headers.ts';
+import { type ForwardingObserver, RequestForwarder } from './forward/forwarding.ts';
+import { droppedFromRequests, requestHeadersDroppedWithToken } from './forward/headers.ts';
 import { formatHeaderLines } from './forward/own-response.ts';
-import { originOf } from './forwarded.ts';
+import { clientOriginOf } from './forwarded.ts';
 import { badCredentials, callFailed, noCredentials, type Refusal, responseOf } from './refusals.ts';
 import type { ServiceLoad } from './service-load.ts';
-import { type AuthenticatedUser, bearerToken, dropsToken } from './users.ts';
+import { type AuthenticatedUser, bearerToken, shouldDropBearerToken } from './users.ts';
 
 /**
  * Takes a routed request through authentication, limits and forwarding. Every refusal happens before any byte
@@ -120,7 +120,7 @@ export class ProxiedRequest implements ForwardingObserver {
 
   #admit(user: AuthenticatedUser | undefined): void {
     const client = this.#client;
-    const origin = originOf(client, this.#activeConfig.isTrusted(client.address), this.#found.prefix);
+    const origin = clientOriginOf(client, this.#activeConfig.isTrusted(client.address), this.#found.prefix);
     const who = { address: addressKey(origin.address), user: user?.identity.user };
     const admitted = admit(this.#activeConfig, this.#route, who, client.reader.head);
     if (typeof admitted !== 'string') {
@@ -128,7 +128,9 @@ export class ProxiedRequest implements ForwardingObserver {
       return;
     }
     const pass = this.#identityLine(user);
-    const dropped = dropsToken(this.#route, user) ? droppedWithToken : droppedFromRequests;
+    const dropped = shouldDropBearerToken(this.#route, user)
+      ? requestHeadersDroppedWithToken
+      : droppedFromRequests;
     this.#forward(who, client.reader.head.linesWithout(dropped) + origin.lines + pass, admitted);
   }
 
@@ -177,7 +179,7 @@ export class ProxiedRequest implements ForwardingObserver {
       responseLines: responseLines + corsLines,
       hasCors,
     };
-    const forwarding = new Forwarding(client, request, this.#activeConfig.options, this);
+    const forwarding = new RequestForwarder(client, request, this.#activeConfig.options, this);
     this.#sinceMs = this.#nowMs;
     this.#load.begin();
     client.forward(forwarding);
@@ -217,7 +219,7 @@ export class ProxiedRequest implements ForwardingObserver {
     const lines = (refused.lines ?? '') + this.#corsLines();
     this.#count(refused.status);
     this.#client.respond(
-      reconnectionFor(this.#client, { ...refused, lines }) ??
+      eventSourceRetryResponse(this.#client, { ...refused, lines }) ??
         responseOf({ ...refused, lines }, this.#route.errors, this.#context.trace.traceId),
     );
   }
@@ -234,7 +236,7 @@ export class ProxiedRequest implements ForwardingObserver {
     this.#log((log) => log.warn(text));
   }
 
-  failed({ instance }: Forwarding, error: HoldfastError): void {
+  failed({ instance }: RequestForwarder, error: HoldfastError): void {
     const { label, upstream } = this.#load;
     const wasSent = instance !== undefined;
     const isShed = !wasSent && error.retryAfterMs !== undefined;
@@ -252,7 +254,7 @@ export class ProxiedRequest implements ForwardingObserver {
     this.#release(true);
   }
 
-  ended({ status, isGone }: Forwarding): void {
+  ended({ status, isGone }: RequestForwarder): void {
     // Otherwise the gateway's own response follows, and is counted then.
     if (status > 0 || isGone) this.#count(status, this.#eventsSinceMs ?? this.#nowMs);
     if (this.#eventsSinceMs === undefined) this.#release(status > 0);

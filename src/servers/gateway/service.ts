@@ -21,7 +21,7 @@ import { GatewayFront } from './front.ts';
 import { forwardGrpc } from './grpc/forward.ts';
 import { gatewayState } from './state.ts';
 import { keysPath } from './users.ts';
-import { type CrossWorkerState, createSharing } from './workers/sharing.ts';
+import { type CrossWorkerState, createCrossWorkerState } from './workers/sharing.ts';
 import { WorkerMetrics } from './workers/worker-metrics.ts';
 import { Workers } from './workers/workers.ts';
 
@@ -74,7 +74,7 @@ export function gateway(source: GatewaySource, options: GatewayOptions = {}): Se
       app.addHook('onClose', () => coordinator.close());
       coordinator.addRoutes(app);
       await coordinator.adopt(rules.transactions);
-      const sharing = options.sharing ?? (await createSharing(1, host.random));
+      const sharing = options.sharing ?? (await createCrossWorkerState(1, host.random));
       const keys = options.keys ?? new KeySet([sharing.signingKey]);
       const isLab = isLabMode(env);
       if (isLab) log.warn('AUTH=lab: any client may use every route, and say who they are.');

@@ -102,7 +102,10 @@ export function parseBearerToken(credentials: string): string {
 }
 
 /** Whether the service gets only the signed identity, which has all the claims of the token. */
-export function dropsToken({ forwardToken }: RouteRules, user: AuthenticatedUser | undefined): boolean {
+export function shouldDropBearerToken(
+  { forwardToken }: RouteRules,
+  user: AuthenticatedUser | undefined,
+): boolean {
   if (user === undefined) return false;
   return !(forwardToken ?? user.tokenCharacters <= limits.forwardedTokenCharactersMax);
 }

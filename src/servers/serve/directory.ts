@@ -26,7 +26,7 @@ export interface DirectoryOptions {
  * Takes the place of the registry: it tells each service where the others are, and connects them. A service
  * of this process is reached in memory, and one of another `holdfast serve` through that one's port.
  */
-export class Directory {
+export class ServiceDirectory {
   readonly #options: DirectoryOptions;
   readonly #expected: ReadonlySet<string>;
   readonly #running = new Map<string, ColocatedService>();

@@ -54,7 +54,7 @@ export function serviceVariables(spec: ProcessSpec, settings: ProcessSettings): 
 }
 
 /** Returns the SQLite file that a service has written, if it is about to use PostgreSQL instead. */
-export function abandonedFile(service: string, variables: Variables): string | undefined {
+export function unusedSqliteFile(service: string, variables: Variables): string | undefined {
   if (!variables.DATABASE_URL?.trim()) return undefined;
 
   const place = databasePlace(service, { ...variables, DATABASE_URL: undefined });

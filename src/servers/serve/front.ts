@@ -5,7 +5,7 @@ import { deriveSigningKey, KeySet } from '../../network/identity/index.ts';
 import { type Topology, withTrustedPeers } from '../../operations/topology/index.ts';
 import { fixedSource } from '../gateway/config/source.ts';
 import { gateway } from '../gateway/service.ts';
-import type { Directory } from './directory.ts';
+import type { ServiceDirectory } from './directory.ts';
 import type { StoredRevocations } from './revocations.ts';
 import { addTunnelEndpoint } from './tunnel-endpoint.ts';
 
@@ -18,7 +18,7 @@ export interface FrontOptions {
   readonly hasPort: boolean;
   readonly variables: Variables;
   readonly clusterKey: string;
-  readonly directory: Directory;
+  readonly directory: ServiceDirectory;
   readonly revocations: StoredRevocations;
   /** Called when the port closes. The drain waits for its result. */
   onDrain(): Promise<unknown>;
@@ -28,7 +28,7 @@ export interface FrontOptions {
  * Defines the service behind the process's one port: the gateway, plus a tunnel to the services for callers
  * with the cluster key.
  */
-export async function defineFront(options: FrontOptions): Promise<ServiceDefinition> {
+export async function defineProcessGateway(options: FrontOptions): Promise<ServiceDefinition> {
   const { topology, folder, hasRoutes, variables, clusterKey } = options;
   const config = hasRoutes ? withTrustedPeers(topology.gateway, variables) : { routes: [] };
   const pages = config.pages?.map((page) => ({ ...page, files: resolve(folder, page.files) }));

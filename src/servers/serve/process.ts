@@ -15,16 +15,16 @@ import type { Logger, Metric } from '../../foundation/telemetry/index.ts';
 import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
 import { databasePlace, ProcessConnections } from '../../storage/database/index.ts';
 import { CoordinationTables, coordinationOwner } from './coordination-tables.ts';
-import { Directory } from './directory.ts';
+import { ServiceDirectory } from './directory.ts';
 import {
-  abandonedFile,
   commonVariables,
   configuredVariables,
   exportVariables,
   type ProcessSettings,
   serviceVariables,
+  unusedSqliteFile,
 } from './environment.ts';
-import { defineFront } from './front.ts';
+import { defineProcessGateway } from './front.ts';
 import { limits } from './limits.ts';
 import { labelledByService } from './metrics.ts';
 import { loadDefinition } from './modules.ts';
@@ -51,7 +51,7 @@ export interface ServedProcessOptions extends Pick<StartOptions, 'onBug'> {
 
 /** The services of a config and their gateway, running in this process. */
 export class ServedProcess {
-  readonly directory: Directory;
+  readonly directory: ServiceDirectory;
   readonly clusterKey: string;
   readonly #options: ServedProcessOptions;
   readonly #plan: ServePlan;
@@ -98,7 +98,7 @@ export class ServedProcess {
     this.#log = serviceLogger({ name: coordinationOwner }, host, given);
 
     const hasIdentity = topology.network?.serviceIdentity === true;
-    this.directory = new Directory({ plan: this.#plan, clusterKey: this.clusterKey, hasIdentity });
+    this.directory = new ServiceDirectory({ plan: this.#plan, clusterKey: this.clusterKey, hasIdentity });
     this.#connections = new ProcessConnections(environment.DATABASE_URL?.trim() || undefined);
 
     const place = databasePlace(coordinationOwner, this.#sharedVariables());
@@ -160,7 +160,7 @@ export class ServedProcess {
     const { name } = definition;
     const env = { ...serviceVariables(spec, this.#settings), ...(await databaseFor?.(definition)) };
 
-    const file = definition.database && abandonedFile(name, env);
+    const file = definition.database && unusedSqliteFile(name, env);
     if (file) this.#log.warn({ error: `${name} uses DATABASE_URL, and so not its data in ${file}.` });
 
     const discovery = this.directory.discoveryFor(name);
@@ -184,7 +184,7 @@ export class ServedProcess {
     const place = { PORT: String(address?.port ?? 0), HOST: address?.host };
     const variables = { ...serviceVariables(this.#gatewaySpec, this.#settings), ...place };
 
-    const definition = await defineFront({
+    const definition = await defineProcessGateway({
       ...{ topology, folder, hasPort, variables, clusterKey, directory },
       hasRoutes: this.#plan.hasRoutes,
       revocations: this.#revocations,

@@ -11,7 +11,7 @@ import {
   spliceTunnel,
   tunnelBytesMax,
 } from '../../operations/control/index.ts';
-import type { Directory } from './directory.ts';
+import type { ServiceDirectory } from './directory.ts';
 
 const tunnelTarget = new RegExp(`^${servedPath}/([a-z0-9-]+)\\?caller=([a-z0-9-]+)$`);
 
@@ -22,7 +22,7 @@ const tunnelTarget = new RegExp(`^${servedPath}/([a-z0-9-]+)\\?caller=([a-z0-9-]
 export function addTunnelEndpoint(
   app: FastifyInstance,
   context: ServiceContext,
-  directory: Directory,
+  directory: ServiceDirectory,
 ): void {
   const { env, host, requireKey } = context;
   const hasKey = keyCheck(env.clusterKey);

@@ -7,10 +7,10 @@ import { refuseReplacedAttempt, replacedAttemptError } from './replaced-attempt.
 import { type DatabaseHost, withRetries } from './retry.ts';
 import type { DatabaseTelemetry } from './telemetry.ts';
 import type { Catalog } from './values/catalog.ts';
-import type { Differences } from './values/differences.ts';
+import type { PostgresDifferenceChecker } from './values/differences.ts';
 import { bindParameters } from './values/parameters.ts';
-import { convertComputed } from './values/results.ts';
-import type { Warn } from './warnings.ts';
+import { convertComputedColumns } from './values/results.ts';
+import type { WarnOnce } from './warnings.ts';
 
 export interface ConnectionOptions extends Pick<BeginOptions, 'kind'> {
   readonly engine: Engine;
@@ -21,8 +21,8 @@ export interface ConnectionOptions extends Pick<BeginOptions, 'kind'> {
   /** The caller reads the catalog itself once it has changed the schema. */
   readonly skipsCatalog?: boolean | undefined;
   /** Warns of differences from PostgreSQL. Set only on SQLite. */
-  readonly differences: Differences | undefined;
-  readonly warn: Warn;
+  readonly differences: PostgresDifferenceChecker | undefined;
+  readonly warn: WarnOnce;
   /** If set, only reads are accepted, and they may go to replicas. */
   readonly stalenessMsMax?: number | undefined;
 }
@@ -170,7 +170,7 @@ export class Connection implements DatabaseConnection {
 
     const { bookkeeping } = statement;
     const result = await send(bookkeeping === undefined ? bound : { ...bound, bookkeeping });
-    convertComputed(result, statement.sql, engine.system, catalog);
+    convertComputedColumns(result, statement.sql, engine.system, catalog);
     differences?.check(statement, result);
     return result;
   }

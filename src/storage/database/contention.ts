@@ -2,7 +2,7 @@ import type { Clock } from '../../foundation/host/index.ts';
 import { limits } from './limits.ts';
 
 /** Ends a transaction's turn. */
-export type EndTurn = (outcome: 'conflict' | 'other') => void;
+export type EndThrottleTurn = (outcome: 'conflict' | 'other') => void;
 
 /**
  * Lets fewer transactions of one kind run at once while they conflict. PostgreSQL's serializable isolation
@@ -12,7 +12,7 @@ export type EndTurn = (outcome: 'conflict' | 'other') => void;
  * The limit halves while conflicts are frequent, and grows slowly with successes until it is lifted. It only
  * delays the start of a transaction, so it changes no result.
  */
-export class Contention {
+export class ConflictThrottles {
   readonly #clock: Clock;
   /** Has only the kinds that have conflicted recently. */
   readonly #throttles = new Map<string, Throttle>();
@@ -22,7 +22,7 @@ export class Contention {
   }
 
   /** Returns at once for a kind without recent conflicts. The caller must end the turn exactly once. */
-  takeTurn(kind: () => string): EndTurn | Promise<EndTurn> {
+  takeTurn(kind: () => string): EndThrottleTurn | Promise<EndThrottleTurn> {
     const throttle = this.isThrottled(kind) ? this.#throttles.get(kind()) : undefined;
     if (throttle !== undefined) return throttle.takeTurn();
 
@@ -48,7 +48,7 @@ export class Contention {
 class Throttle {
   readonly #clock: Clock;
   readonly #onLifted: () => void;
-  readonly #waiting: ((end: EndTurn) => void)[] = [];
+  readonly #waiting: ((end: EndThrottleTurn) => void)[] = [];
   #limit: number = limits.throttledConcurrencyMax;
   #turnMs: number = limits.throttledTurnMs;
   #runningCount = 0;
@@ -62,7 +62,7 @@ class Throttle {
     this.#onLifted = onLifted;
   }
 
-  takeTurn(): EndTurn | Promise<EndTurn> {
+  takeTurn(): EndThrottleTurn | Promise<EndThrottleTurn> {
     if (this.#runningCount < this.#limit) return this.#begin();
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
@@ -80,7 +80,7 @@ class Throttle {
     this.#credit = 0;
   }
 
-  #begin(): EndTurn {
+  #begin(): EndThrottleTurn {
     this.#runningCount += 1;
     let isRunning = true;
     const leave = (): void => {

@@ -2,8 +2,8 @@ import { type ConnectionBuilder, Kysely, type KyselyPlugin } from 'kysely';
 import type { ReadonlyKysely } from 'kysely/readonly';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ConnectionOptions } from './connection.ts';
-import { Contention } from './contention.ts';
-import { type Props, propsOf } from './dialect.ts';
+import { ConflictThrottles } from './contention.ts';
+import { type KyselyInstanceProps, kyselyPropsOf } from './dialect.ts';
 import type { Signals } from './engine.ts';
 import { type Enqueuer, type JobTable, noJobTable } from './enqueuer.ts';
 import { readHistory } from './migrations/history.ts';
@@ -34,15 +34,15 @@ export class Database<Tables> extends Kysely<Tables> {
   readonly #options: ConnectionOptions;
   readonly #plugins: KyselyPlugin[];
   readonly #fresh: Kysely<Tables>;
-  readonly #props: Props;
-  readonly #exclusive: Props;
+  readonly #props: KyselyInstanceProps;
+  readonly #exclusive: KyselyInstanceProps;
   readonly #parts: TransactionParts;
   /** The `total` of the migration history from before the catalog was last read. */
   #catalogTotal: number | undefined;
 
   /** Applications get an instance from `defineService` or `openDatabase`. */
   constructor(options: ConnectionOptions, plugins: KyselyPlugin[]) {
-    const props = propsOf(options, plugins);
+    const props = kyselyPropsOf(options, plugins);
     super(props);
     this.#props = props;
     this.#options = options;
@@ -52,7 +52,8 @@ export class Database<Tables> extends Kysely<Tables> {
     this.#parts = {
       outbox: noOutbox,
       jobs: noJobTable,
-      contention: options.engine.system === 'postgresql' ? new Contention(options.host.clock) : undefined,
+      contention:
+        options.engine.system === 'postgresql' ? new ConflictThrottles(options.host.clock) : undefined,
       retry: (attempt) => withRetries(options.host, attempt, options.telemetry.countRetry),
     };
   }
@@ -190,7 +191,7 @@ export class Database<Tables> extends Kysely<Tables> {
     return this.#options.engine.close();
   }
 
-  #with(options: Partial<ConnectionOptions>): Props {
-    return propsOf({ ...this.#options, ...options }, this.#plugins);
+  #with(options: Partial<ConnectionOptions>): KyselyInstanceProps {
+    return kyselyPropsOf({ ...this.#options, ...options }, this.#plugins);
   }
 }

@@ -19,13 +19,16 @@ import { quoteIdentifier } from './sql-text.ts';
 import { compilers } from './values/compiler.ts';
 
 /** What a Kysely instance or transaction is built from. */
-export interface Props extends KyselyProps {
+export interface KyselyInstanceProps extends KyselyProps {
   readonly executor: Executor;
   connect(): Connection;
 }
 
 /** Returns the props of a Kysely instance that sends its statements to an engine. */
-export function propsOf(options: ConnectionOptions, plugins: KyselyPlugin[] = []): Props {
+export function kyselyPropsOf(
+  options: ConnectionOptions,
+  plugins: KyselyPlugin[] = [],
+): KyselyInstanceProps {
   const { system } = options.engine;
   const connect = (): Connection => new Connection(options);
   const driver = driverOf(connect);

@@ -51,7 +51,7 @@ export class ForeignKeysEnforced extends Error {}
  * Makes an error of the driver fit for a log: its cause names the statement, and its message quotes no
  * parameter. The error keeps its class and its code, by which applications recognize violated constraints.
  */
-export function nameStatement(failure: unknown, { sql, parameters }: Statement): void {
+export function addStatementToError(failure: unknown, { sql, parameters }: Statement): void {
   const error = failure instanceof HoldfastError ? failure.cause : failure;
   // An error of the connection is shared by all its statements.
   if (!(error instanceof Error) || error.cause !== undefined || 'syscall' in error) return;

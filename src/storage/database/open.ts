@@ -12,7 +12,7 @@ import { type DatabaseHost, withRetries } from './retry.ts';
 import { DatabaseTelemetry, type TelemetryOptions } from './telemetry.ts';
 import { warnOfRenamedJsonKeys } from './values/camel-case.ts';
 import { Catalog } from './values/catalog.ts';
-import { Differences } from './values/differences.ts';
+import { PostgresDifferenceChecker } from './values/differences.ts';
 import { createWarn } from './warnings.ts';
 
 /** The `database` option of a service definition. */
@@ -69,7 +69,7 @@ export async function openDatabaseOn<Tables = AnyTables>(
   const telemetry = new DatabaseTelemetry(engine, host.clock, options);
   const catalog = new Catalog(engine.system);
   const warn = createWarn(options.log);
-  const differences = engine.system === 'sqlite' ? new Differences(catalog, warn) : undefined;
+  const differences = engine.system === 'sqlite' ? new PostgresDifferenceChecker(catalog, warn) : undefined;
   const readSchema = async (): Promise<void> => {
     await catalog.load((statement) => engine.read(statement));
     await engine.schemaChanged?.();

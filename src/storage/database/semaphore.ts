@@ -6,17 +6,17 @@ interface SemaphoreOptions {
   /** Further permits, which only urgent callers get. */
   readonly reserve: number;
   /** The services that share the permits, if there are several. */
-  readonly holders?: ReadonlySet<Holder> | undefined;
+  readonly holders?: ReadonlySet<PermitHolder> | undefined;
 }
 
 /** One of several services that share the permits. */
-export interface Holder {
+export interface PermitHolder {
   readonly permitsMax: number;
 }
 
 interface Waiter {
   readonly timer: Timer;
-  readonly holder: Holder | undefined;
+  readonly holder: PermitHolder | undefined;
   resolve(isGranted: boolean): void;
 }
 
@@ -32,7 +32,7 @@ export class Semaphore {
   readonly #waiting = new Set<Waiter>();
   readonly #urgent = new Set<Waiter>();
   /** Has only the holders that have a permit. */
-  readonly #heldCountBy = new Map<Holder, number>();
+  readonly #heldCountBy = new Map<PermitHolder, number>();
   #heldCount = 0;
 
   constructor(clock: Clock, options: SemaphoreOptions) {
@@ -41,7 +41,7 @@ export class Semaphore {
   }
 
   /** Resolves to whether the caller got a permit before `endMs`. */
-  acquire(endMs: number, isUrgent = false, holder?: Holder): Promise<boolean> {
+  acquire(endMs: number, isUrgent = false, holder?: PermitHolder): Promise<boolean> {
     if (isUrgent ? this.#hasReserve : this.#mayTake(holder)) {
       this.#count(holder, 1);
       return Promise.resolve(true);
@@ -54,7 +54,7 @@ export class Semaphore {
     });
   }
 
-  release(holder?: Holder): void {
+  release(holder?: PermitHolder): void {
     this.#count(holder, -1);
 
     for (const waiter of this.#urgent) {
@@ -76,7 +76,7 @@ export class Semaphore {
     return this.#heldCount < this.#options.size + this.#options.reserve;
   }
 
-  #mayTake(holder: Holder | undefined): boolean {
+  #mayTake(holder: PermitHolder | undefined): boolean {
     const { size, holders } = this.#options;
     const freeCount = size - this.#heldCount;
     const ownCount = holder && this.#heldCountBy.get(holder);
@@ -87,7 +87,7 @@ export class Semaphore {
     return freeCount > keptCount && ownCount < holder.permitsMax;
   }
 
-  #count(holder: Holder | undefined, change: 1 | -1): void {
+  #count(holder: PermitHolder | undefined, change: 1 | -1): void {
     this.#heldCount += change;
     if (holder === undefined) return;
 

@@ -36,7 +36,7 @@ export function outlineOf(sql: string): string {
 }
 
 /** Returns the statement without its values, so that it is the same for lists of any length. */
-export function shapeOf(sql: string): string {
+export function normalizedSqlOf(sql: string): string {
   const onQuoted = (text: string): string => (text.startsWith('"') ? text : isComment(text) ? ' ' : '?');
   return mapSql(sql, (code) => code.replaceAll(/\$\d+/g, '?'), onQuoted)
     .replaceAll(/\s+/g, ' ')
@@ -56,8 +56,8 @@ const quotedOrAmbiguous = new RegExp(
   'g',
 );
 
-/** Cuts a statement at `lengthMax`, or earlier where `shapeOf` could mistake a string for code. */
-export function cutAtAmbiguity(sql: string, lengthMax: number): string {
+/** Cuts a statement at `lengthMax`, or earlier where `normalizedSqlOf` could mistake a string for code. */
+export function truncateSqlSafely(sql: string, lengthMax: number): string {
   const start = sql.slice(0, lengthMax);
   for (const { groups, index } of start.matchAll(quotedOrAmbiguous)) {
     if (groups?.ambiguous !== undefined) return `${start.slice(0, index)}[cut]`;

@@ -1,6 +1,6 @@
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import { limits } from './limits.ts';
-import { cutAtAmbiguity, isOwnStatement, shapeOf } from './sql-text.ts';
+import { isOwnStatement, normalizedSqlOf, truncateSqlSafely } from './sql-text.ts';
 
 /** The durations of one statement in one instance, including retries and waits for locks and connections. */
 export interface StatementTimes {
@@ -83,7 +83,7 @@ export class StatementTimer {
       this.#byText.clear();
       this.#textLength = sql.length;
     }
-    const shape = shapeOf(cutAtAmbiguity(sql, limits.timedStatementLengthMax));
+    const shape = normalizedSqlOf(truncateSqlSafely(sql, limits.timedStatementLengthMax));
     const statement = shape.slice(0, limits.spanStatementLengthMax);
     const entry = this.#byShape.get(statement) ?? { statement, ...unused };
     this.#byShape.set(statement, entry);

@@ -2,7 +2,7 @@ import type { Clock } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Attributes, Family, Histogram, Meter } from '../../foundation/telemetry/index.ts';
 import type { Engine, Result, ServerState, Statement } from './engine.ts';
-import { nameStatement } from './errors.ts';
+import { addStatementToError } from './errors.ts';
 import { limits } from './limits.ts';
 import type { Operation } from './operation.ts';
 import { StatementTimer, type StatementTimerOptions } from './statement-times.ts';
@@ -88,7 +88,7 @@ export class DatabaseTelemetry {
       return result;
     } catch (error) {
       errorType = errorTypeOf(error);
-      nameStatement(error, statement);
+      addStatementToError(error, statement);
       throw error;
     } finally {
       const { system } = this.#engine;

@@ -6,8 +6,8 @@ import {
 import { ignore } from '../../foundation/std/index.ts';
 import type { Queryable } from './bookkeeping.ts';
 import type { Connection } from './connection.ts';
-import type { Contention, EndTurn } from './contention.ts';
-import type { Props } from './dialect.ts';
+import type { ConflictThrottles, EndThrottleTurn } from './contention.ts';
+import type { KyselyInstanceProps } from './dialect.ts';
 import { withoutDrizzleWrapper } from './drizzle.ts';
 import { isConflict } from './errors.ts';
 import { StatementQueue } from './statement-queue.ts';
@@ -25,10 +25,10 @@ export interface TransactionHooks {
 }
 
 interface AttemptOptions extends TransactionHooks {
-  readonly props: Props;
+  readonly props: KyselyInstanceProps;
   readonly settings: TransactionSettings;
   /** Undefined for a transaction that cannot lose a conflict to a later one. */
-  readonly contention: Contention | undefined;
+  readonly contention: ConflictThrottles | undefined;
   kindOf(): string;
   retry<T>(attempt: () => Promise<T>): Promise<T>;
 }
@@ -37,7 +37,7 @@ interface AttemptOptions extends TransactionHooks {
 export class TransactionAttempt<Tables> {
   readonly #options: AttemptOptions;
   #begun: Promise<Connection> | undefined;
-  #endTurn: EndTurn | undefined;
+  #endTurn: EndThrottleTurn | undefined;
 
   constructor(options: AttemptOptions) {
     this.#options = options;

@@ -11,8 +11,8 @@ import {
 import type { Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Queryable } from './bookkeeping.ts';
-import type { Contention } from './contention.ts';
-import type { Props } from './dialect.ts';
+import type { ConflictThrottles } from './contention.ts';
+import type { KyselyInstanceProps } from './dialect.ts';
 import type { Enqueuer, JobTable } from './enqueuer.ts';
 import { refuseReplacedAttempt } from './replaced-attempt.ts';
 import { TransactionAttempt, type TransactionHooks } from './transaction-attempt.ts';
@@ -57,7 +57,7 @@ export interface TransactionParts {
   outbox: Outbox;
   jobs: JobTable;
   /** Undefined on SQLite, which has one writer at a time. */
-  readonly contention: Contention | undefined;
+  readonly contention: ConflictThrottles | undefined;
   retry<T>(attempt: () => Promise<T>): Promise<T>;
 }
 
@@ -97,11 +97,11 @@ function extend<Tx extends Queryable>(
 }
 
 export class RetryingTransactionBuilder<Tables> extends TransactionBuilder<Tables> {
-  readonly #props: Props;
+  readonly #props: KyselyInstanceProps;
   readonly #parts: TransactionParts;
   readonly #settings: TransactionSettings;
 
-  constructor(props: Props, parts: TransactionParts, settings: TransactionSettings = {}) {
+  constructor(props: KyselyInstanceProps, parts: TransactionParts, settings: TransactionSettings = {}) {
     // Every method is overridden, so the state of the base class is unused.
     super(noProps);
     this.#props = props;

@@ -2,12 +2,12 @@ import type { Logger } from '../../foundation/telemetry/index.ts';
 import { limits } from './limits.ts';
 
 /** Reports a problem once, however often it occurs. The text never contains a stored value. */
-export type Warn = (text: string, statement?: string) => void;
+export type WarnOnce = (text: string, statement?: string) => void;
 
 const warnedWithoutLog = new Set<string>();
 
 /** A script has no log, and gets process warnings. */
-export function createWarn(log: Logger | undefined): Warn {
+export function createWarn(log: Logger | undefined): WarnOnce {
   const warned = log === undefined ? warnedWithoutLog : new Set<string>();
   return (text, sql) => {
     const statement = sql?.slice(0, limits.spanStatementLengthMax);

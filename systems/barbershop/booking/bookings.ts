@@ -1,6 +1,6 @@
 import { ApiError, type Database, HoldfastError } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
-import type { Check } from '../chat/people.ts';
+import type { UserLookup } from '../chat/people.ts';
 import { memberKeys, userKey } from '../deletion/wire.ts';
 import { notAllowed } from '../responses.ts';
 import { badCredentials } from '../tokens.ts';
@@ -26,7 +26,7 @@ export interface BookingDependencies extends DeletionDependencies {
   readonly database: Database<Tables>;
   readonly guard: Guard<Tables>;
   readonly gate: UpgradeGate;
-  readonly check: Check;
+  readonly check: UserLookup;
   readonly confirmMs: number;
 }
 

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { HoldfastError } from 'holdfast';
 import { badCredentials, type Identities } from '../tokens.ts';
 import { type Chat, type Chats, isMember } from './chats.ts';
-import type { People } from './people.ts';
+import type { UserDirectory } from './people.ts';
 import type { Person } from './person.ts';
 import type { Tickets } from './tickets.ts';
 
@@ -18,7 +18,7 @@ export interface AdmittedMember {
 export interface AdmissionParts {
   readonly chats: Chats;
   readonly tickets: Tickets;
-  readonly people: People;
+  readonly people: UserDirectory;
   readonly identities: Identities<Person>;
 }
 

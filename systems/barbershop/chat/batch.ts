@@ -3,7 +3,7 @@ import type { Message } from './messages.ts';
 import { messageFrame, textFrame } from './wire.ts';
 
 /** Consecutive messages, encoded once for all recipients. */
-export class Batch {
+export class EncodedMessageBatch {
   readonly lastSeq: number;
   readonly #frames: readonly Buffer[];
   /** Caches the last request, because most members are at the same position. */
@@ -29,7 +29,7 @@ export class Batch {
 }
 
 /** Splits consecutive `messages` into batches that a member can receive one at a time. */
-export function* batchesOf(messages: readonly Message[]): Generator<Batch> {
+export function* batchesOf(messages: readonly Message[]): Generator<EncodedMessageBatch> {
   let frames: Buffer[] = [];
   let bytes = 0;
   for (const message of messages) {
@@ -37,7 +37,7 @@ export function* batchesOf(messages: readonly Message[]): Generator<Batch> {
     frames.push(frame);
     bytes += frame.length;
     if (bytes < limits.batchBytes && message !== messages.at(-1)) continue;
-    yield new Batch(message.seq, frames);
+    yield new EncodedMessageBatch(message.seq, frames);
     frames = [];
     bytes = 0;
   }

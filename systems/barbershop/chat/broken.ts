@@ -20,7 +20,9 @@ export function withDuplicatedMessages({ socket, stream }: Connection): Connecti
 }
 
 /** For `holdfast up --break early-commit`: the change is applied with the vote, and stays after an abort. */
-export const committingEarly = <Input, Tables>(action: Action<Input, Tables>): Action<Input, Tables> => ({
+export const withEarlyCommitBug = <Input, Tables>(
+  action: Action<Input, Tables>,
+): Action<Input, Tables> => ({
   ...action,
   prepare: (context) => action.commit?.(context),
 });

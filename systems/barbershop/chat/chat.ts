@@ -9,11 +9,11 @@ import { ChangedUsers } from './changed-users.ts';
 import { Chats } from './chats.ts';
 import { Conversations } from './conversations.ts';
 import type { ChatEnvironment } from './environment.ts';
-import { Inbox } from './inbox.ts';
+import { MessageWriteBatcher } from './inbox.ts';
 import { Messages } from './messages.ts';
 import { listOverviews } from './overviews.ts';
 import { Peers } from './peers.ts';
-import { People, userCheckClient } from './people.ts';
+import { UserDirectory, userCheckClient } from './people.ts';
 import type { Person } from './person.ts';
 import { Presence } from './presence.ts';
 import { ReadMarks } from './read-marks.ts';
@@ -51,7 +51,9 @@ export async function openChat(context: ChatStartContext, environment: ChatEnvir
   const readMarks = new ReadMarks(database, ({ chat, userId, seq }) =>
     peers.broadcastLive(chat.id, readFrame(userId, seq)),
   );
-  const inbox = new Inbox(messages, host.clock, (chatId, stored) => peers.announce(chatId, stored));
+  const inbox = new MessageWriteBatcher(messages, host.clock, (chatId, stored) =>
+    peers.announce(chatId, stored),
+  );
 
   const changedUsers = new ChangedUsers(database);
   const place = { redis: environment.userCache, shards: peers.shards };
@@ -60,7 +62,7 @@ export async function openChat(context: ChatStartContext, environment: ChatEnvir
     return changedUsers.isCurrent(person);
   };
   const userCache = await openUserCache(place, { isCurrent }, context);
-  const people: People = new People(userCheckClient(context), userCache);
+  const people: UserDirectory = new UserDirectory(userCheckClient(context), userCache);
 
   const sessions = new Sessions(changedUsers);
   let userChanges: Follower | undefined;

@@ -2,9 +2,9 @@ import { HoldfastError, isOutcomeUnknown } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
 import type { WebSocket } from 'ws';
 import type { AdmittedMember } from './admission.ts';
-import { Allowance } from './core/allowance.ts';
+import { FrameRateLimiter } from './core/allowance.ts';
 import { type ClientFrame, readClientFrame } from './core/client-frame.ts';
-import type { Inbox } from './inbox.ts';
+import type { MessageWriteBatcher } from './inbox.ts';
 import { limits } from './limits.ts';
 import { type Connection, Member } from './member.ts';
 import type { Peers } from './peers.ts';
@@ -16,7 +16,7 @@ import type { Sessions } from './sessions.ts';
 import { closeCode, errorFrame, messageFrame, readFrame, typingFrame } from './wire.ts';
 
 export interface ConversationParts {
-  readonly inbox: Inbox;
+  readonly inbox: MessageWriteBatcher;
   readonly readMarks: ReadMarks;
   readonly rooms: Rooms;
   readonly presence: Presence;
@@ -84,7 +84,7 @@ export class Conversations {
   #listen(socket: WebSocket, speaker: Speaker): void {
     const { member } = speaker;
     const { clock } = this.#context.host;
-    const allowance = new Allowance(clock.nowMs());
+    const allowance = new FrameRateLimiter(clock.nowMs());
     socket.on('message', (data, isBinary) => {
       // A client that is being disconnected has to resend the message to another instance.
       if (!member.isOpen) return;

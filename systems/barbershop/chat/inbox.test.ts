@@ -4,7 +4,7 @@ import { enablePublishing } from 'holdfast/events';
 import { nodeHost } from 'holdfast/host/node';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { chatEvents } from '../events.ts';
-import { Inbox } from './inbox.ts';
+import { MessageWriteBatcher } from './inbox.ts';
 import { Messages } from './messages.ts';
 import { migrations, type Tables } from './schema.ts';
 
@@ -26,7 +26,7 @@ const post = (text: string, chatId = 1) => ({
 it('stores the first message at once, batches the next ones and flushes on close', async () => {
   const stored: (readonly [number, readonly string[]])[] = [];
   const messages = new Messages(database, clock);
-  const inbox = new Inbox(messages, clock, (chatId, all) => {
+  const inbox = new MessageWriteBatcher(messages, clock, (chatId, all) => {
     stored.push([chatId, all.map(({ seq, text }) => `${seq} ${text}`)]);
   });
   expect(await inbox.post(post('one'))).toMatchObject({ kind: 'stored', message: { seq: 1, text: 'one' } });

@@ -1,12 +1,18 @@
 import { HoldfastError, isOutcomeUnknown } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import { limits } from './limits.ts';
-import { chatIdsOf, type Message, type Messages, type Post, type Verdict } from './messages.ts';
+import {
+  chatIdsOf,
+  type Message,
+  type Messages,
+  type PostedMessage,
+  type StoreOutcome,
+} from './messages.ts';
 import { WritePace } from './pace.ts';
 
 interface Waiting {
-  readonly post: Post;
-  readonly settle: (verdict: Verdict) => void;
+  readonly post: PostedMessage;
+  readonly settle: (verdict: StoreOutcome) => void;
   readonly fail: (error: unknown) => void;
 }
 
@@ -17,7 +23,7 @@ export type OnStored = (chatId: number, messages: readonly Message[]) => void;
  * Batches messages into the database (group commit). Those that arrive during a write share the next
  * transaction, so batches grow with the load. Only under a high load does a message wait for a timer.
  */
-export class Inbox {
+export class MessageWriteBatcher {
   readonly #messages: Messages;
   /** Called for each chat with new messages, once per stored batch. */
   readonly #onStored: OnStored;
@@ -35,7 +41,7 @@ export class Inbox {
   }
 
   /** Stores a message and resolves when it is durable. Posts resolve in arrival order. */
-  post(post: Post): Promise<Verdict> {
+  post(post: PostedMessage): Promise<StoreOutcome> {
     if (this.#waiting.length >= limits.messagesWaitingMax) {
       const text = 'Too many messages wait to be stored: try again in a moment.';
       return Promise.reject(new HoldfastError('resource_exhausted', text));
@@ -68,7 +74,7 @@ export class Inbox {
       const verdicts = await this.#messages.store(batch.map(({ post }) => post));
       for (const [index, waiting] of batch.entries()) {
         const { post, settle } = waiting;
-        const verdict = verdicts[index] as Verdict;
+        const verdict = verdicts[index] as StoreOutcome;
         if (verdict.kind === 'locked') this.#hold(waiting, verdict.unlocked);
         else settle(verdict);
         if (verdict.kind !== 'stored') continue;

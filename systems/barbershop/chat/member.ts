@@ -1,6 +1,6 @@
 import type { Clock, Timer } from 'holdfast/host';
 import { WebSocket } from 'ws';
-import type { Batch } from './batch.ts';
+import type { EncodedMessageBatch } from './batch.ts';
 import { limits } from './limits.ts';
 import { closeCode } from './wire.ts';
 
@@ -62,7 +62,7 @@ export class Member {
    * Sends the messages after the last one it received. Returns false if there is a gap. Under backpressure it
    * reports no gap, since the member is caught up once it is ready.
    */
-  deliver(batch: Batch): boolean {
+  deliver(batch: EncodedMessageBatch): boolean {
     if (!this.isReady) return true;
     const bytes = batch.after(this.#seq);
     if (bytes === undefined) return this.#seq >= batch.lastSeq;

@@ -8,7 +8,7 @@ import { type Chat, chatColumns, isVisible } from './chats.ts';
 import type { Tables } from './schema.ts';
 
 /** A message that a member has sent. */
-export interface Post {
+export interface PostedMessage {
   readonly chatId: number;
   readonly userId: number;
   readonly author: string;
@@ -16,13 +16,13 @@ export interface Post {
   readonly clientId: string | undefined;
 }
 
-export interface Message extends Omit<Post, 'chatId'> {
+export interface Message extends Omit<PostedMessage, 'chatId'> {
   /** Its position in the chat: 1 for the first, without gaps. */
   readonly seq: number;
   readonly atMs: number;
 }
 
-export type Verdict =
+export type StoreOutcome =
   | { readonly kind: 'stored'; readonly message: Message }
   /** The id was sent before. `message` is what was stored then. */
   | { readonly kind: 'known'; readonly message: Message }
@@ -47,7 +47,7 @@ export class Messages {
   }
 
   /** Stores all posts in one transaction. Only resent posts add to its number of statements. */
-  store(posts: readonly Post[]): Promise<readonly Verdict[]> {
+  store(posts: readonly PostedMessage[]): Promise<readonly StoreOutcome[]> {
     const atMs = Math.round(this.#clock.wallMs());
     return this.#database.exclusively(async (tx) => {
       const chats = await takeChats(tx, chatIdsOf(posts));
@@ -67,7 +67,7 @@ export class Messages {
         atMs,
       }));
       await tx.publish(MessageSent, ...sent);
-      const verdicts: Verdict[] = [];
+      const verdicts: StoreOutcome[] = [];
       for (const [index, post] of posts.entries()) {
         const row = stored.get(index);
         if (row !== undefined) verdicts.push({ kind: 'stored', message: messageIn(row) });
@@ -77,14 +77,14 @@ export class Messages {
     });
   }
 
-  async #lockedAmong(tx: Tx, chats: readonly Chat[]): Promise<ReadonlyMap<number, Verdict>> {
+  async #lockedAmong(tx: Tx, chats: readonly Chat[]): Promise<ReadonlyMap<number, StoreOutcome>> {
     // A failed statement is not lost here: it fails the whole transaction.
     const isFree = (keys: readonly string[]): Promise<boolean> =>
       this.#guard.check(tx, keys).then(
         () => true,
         () => false,
       );
-    const locked = new Map<number, Verdict>();
+    const locked = new Map<number, StoreOutcome>();
     if (await isFree(chats.flatMap(memberKeys))) return locked;
     for (const chat of chats) {
       const keys = memberKeys(chat);
@@ -143,7 +143,7 @@ async function takeChats(tx: Tx, ids: readonly number[]): Promise<Chat[]> {
 async function append(
   tx: Tx,
   chats: readonly Chat[],
-  posts: readonly [number, Post][],
+  posts: readonly [number, PostedMessage][],
   atMs: number,
 ): Promise<ReadonlyMap<number, Row>> {
   const chatIds = chatIdsOf(posts.map(([, post]) => post));
@@ -195,7 +195,7 @@ function advanceChats(tx: Tx, chatIds: readonly number[], atMs: number): Promise
     ) WHERE id IN (${sql.join(chatIds)})`.execute(tx);
 }
 
-async function whyNot(tx: Tx, { chatId, userId, clientId }: Post): Promise<Verdict> {
+async function whyNot(tx: Tx, { chatId, userId, clientId }: PostedMessage): Promise<StoreOutcome> {
   if (clientId === undefined) return { kind: 'gone' };
   const known = await tx
     .selectFrom('messages')
@@ -205,7 +205,7 @@ async function whyNot(tx: Tx, { chatId, userId, clientId }: Post): Promise<Verdi
   return known === undefined ? { kind: 'gone' } : { kind: 'known', message: messageIn(known) };
 }
 
-export const chatIdsOf = (posts: readonly Post[]): number[] => [
+export const chatIdsOf = (posts: readonly PostedMessage[]): number[] => [
   ...new Set(posts.map(({ chatId }) => chatId)),
 ];
 

@@ -3,7 +3,7 @@ import type { Guard } from 'holdfast/transactions';
 import { memberKeys } from '../deletion/wire.ts';
 import { type Chat, chatColumns, hasMember, isVisible } from './chats.ts';
 import { limits } from './limits.ts';
-import type { People } from './people.ts';
+import type { UserDirectory } from './people.ts';
 import type { Person } from './person.ts';
 import type { Tables } from './schema.ts';
 
@@ -20,7 +20,7 @@ export interface Overview {
 
 /** Lists a user's chats from `offset` on, most recent message first. */
 export async function listOverviews(
-  { database, people, guard }: { database: Database<Tables>; people: People; guard: Guard<Tables> },
+  { database, people, guard }: { database: Database<Tables>; people: UserDirectory; guard: Guard<Tables> },
   userId: number,
   offset: number,
 ): Promise<readonly Overview[]> {

@@ -7,10 +7,10 @@ import type { Person } from './person.ts';
 import type { UserCache } from './user-cache/user-cache.ts';
 
 /** Undefined for a user that does not exist. Rejects with `unavailable` if the lookup fails. */
-export type Check = (id: number) => Promise<Person | undefined>;
+export type UserLookup = (id: number) => Promise<Person | undefined>;
 
 /** Looks users up at authen, over gRPC. */
-export function userCheckClient({ calls, env }: Pick<ServiceContext, 'calls' | 'env'>): Check {
+export function userCheckClient({ calls, env }: Pick<ServiceContext, 'calls' | 'env'>): UserLookup {
   const client = createClient(Authen, calls.transport('authen'));
   const headers = keyHeaders(env.clusterKey);
   return async (id) => {
@@ -27,11 +27,11 @@ export function userCheckClient({ calls, env }: Pick<ServiceContext, 'calls' | '
 }
 
 /** Looks users up at authen, and caches each until it changes. */
-export class People {
-  readonly #check: Check;
+export class UserDirectory {
+  readonly #check: UserLookup;
   readonly #cache: UserCache;
 
-  constructor(check: Check, cache: UserCache) {
+  constructor(check: UserLookup, cache: UserCache) {
     this.#check = check;
     this.#cache = cache;
   }

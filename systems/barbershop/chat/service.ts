@@ -4,7 +4,7 @@ import { withPhaseLogging } from '../deletion/logged.ts';
 import { chatEvents } from '../events.ts';
 import { detailErrorBody } from '../responses.ts';
 import { capabilities } from '../upgrade/gate.ts';
-import { committingEarly } from './broken.ts';
+import { withEarlyCommitBug } from './broken.ts';
 import { type ChatStartContext, openChat } from './chat.ts';
 import { deletionActions } from './deletion.ts';
 import type { ChatEnvironment } from './environment.ts';
@@ -37,7 +37,7 @@ export function chatService(environment: ChatEnvironment) {
         log,
       );
       if (env.broken === 'early-commit')
-        deletions['delete-account'] = committingEarly(deletions['delete-account']);
+        deletions['delete-account'] = withEarlyCommitBug(deletions['delete-account']);
       return { ...deletions, 'post-notice': noticeAction(host, (chatId) => peers.announce(chatId, [])) };
     },
     async http(app, context) {

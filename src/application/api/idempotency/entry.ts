@@ -19,14 +19,14 @@ export interface KeyedRequest {
   readonly comparesInput: boolean;
 }
 
-export interface KeyEntry extends KeyedRequest {
+export interface IdempotencyEntry extends KeyedRequest {
   readonly id: string;
   readonly fingerprint: string;
   /** The key for the calls that the handler makes. */
   readonly idempotencyKey: string;
 }
 
-export interface KeyRow {
+export interface IdempotencyRow {
   readonly fingerprint: string;
   readonly response: string;
 }
@@ -34,7 +34,7 @@ export interface KeyRow {
 /** The cookies are not in the row's fingerprint, which earlier releases must still be able to match. */
 type StoredResponse = EndpointResponse & { readonly cookiesFingerprint?: string | undefined };
 
-export function entryOf(service: string, request: KeyedRequest): KeyEntry {
+export function idempotencyEntryOf(service: string, request: KeyedRequest): IdempotencyEntry {
   const { operation, user, scope, key, input } = request;
   const isKey = (typeof key === 'string' && key !== '') || Number.isFinite(key);
   if (!isKey || String(key).length > limits.idempotencyKeyLengthMax) {
@@ -50,7 +50,7 @@ export function entryOf(service: string, request: KeyedRequest): KeyEntry {
   return { ...request, id, fingerprint: fingerprintOf(input), idempotencyKey };
 }
 
-export function encodeResponse({ user, cookies }: KeyEntry, response: EndpointResponse): string {
+export function encodeResponse({ user, cookies }: IdempotencyEntry, response: EndpointResponse): string {
   // A cookie may hold a session, which must not be replayed to another client that knows the key.
   const { 'set-cookie': _cookies, ...headers } = response.headers ?? {};
   const kept = user === undefined && response.headers ? { ...response, headers } : response;
@@ -60,9 +60,9 @@ export function encodeResponse({ user, cookies }: KeyEntry, response: EndpointRe
 }
 
 /** Returns the stored response, or what distinguishes the request that it belongs to. */
-export function matchRow(
-  entry: KeyEntry,
-  row: KeyRow,
+export function matchStoredResponse(
+  entry: IdempotencyEntry,
+  row: IdempotencyRow,
 ): EndpointResponse | 'another input' | 'other cookies' {
   if (entry.comparesInput && row.fingerprint !== entry.fingerprint) return 'another input';
 

@@ -14,11 +14,11 @@ import { limits } from '../limits.ts';
 import type { Once } from '../server/context.ts';
 import {
   encodeResponse,
-  entryOf,
-  type KeyEntry,
+  type IdempotencyEntry,
+  type IdempotencyRow,
+  idempotencyEntryOf,
   type KeyedRequest,
-  type KeyRow,
-  matchRow,
+  matchStoredResponse,
 } from './entry.ts';
 import { inLazyTransaction } from './lazy-transaction.ts';
 
@@ -74,7 +74,7 @@ export class IdempotencyStore {
    * was different.
    */
   async byInput(request: KeyedRequest, work: Work, failed: Failed): Promise<EndpointResponse> {
-    const entry = entryOf(this.#service, request);
+    const entry = idempotencyEntryOf(this.#service, request);
     const unscoped = await this.#storedWithoutScope(entry);
     if (unscoped !== undefined) return this.#whenDurable(unscoped);
 
@@ -97,7 +97,7 @@ export class IdempotencyStore {
       throw new HoldfastError('invalid_argument', `${text}: send a random UUID.`);
     }
 
-    const entry = entryOf(this.#service, { ...request, key });
+    const entry = idempotencyEntryOf(this.#service, { ...request, key });
     const stored = (await this.#stored(this.#database, entry)) ?? (await this.#storedWithoutScope(entry));
     if (stored !== undefined) return this.#whenDurable(stored);
 
@@ -125,7 +125,10 @@ export class IdempotencyStore {
     return inLazyTransaction(this.#context, { kind }, (tx, once) => work({ tx, idempotencyKey, once }));
   }
 
-  #executeOnce(entry: KeyEntry, work: (tx: Tx) => Promise<EndpointResponse>): Promise<EndpointResponse> {
+  #executeOnce(
+    entry: IdempotencyEntry,
+    work: (tx: Tx) => Promise<EndpointResponse>,
+  ): Promise<EndpointResponse> {
     return this.#database.transaction().executeWith({ kind: entry.operation }, async (tx) => {
       const stored = await this.#claim(tx, entry);
       return stored ?? this.#store(tx, entry, await work(tx));
@@ -133,35 +136,38 @@ export class IdempotencyStore {
   }
 
   /** A failure is stored too. Otherwise a delayed duplicate could succeed after the caller has seen it. */
-  async #storeFailure(entry: KeyEntry, failure: Promise<EndpointResponse>): Promise<EndpointResponse> {
+  async #storeFailure(
+    entry: IdempotencyEntry,
+    failure: Promise<EndpointResponse>,
+  ): Promise<EndpointResponse> {
     const response = await failure;
     return this.#executeOnce(entry, async () => response);
   }
 
   /** Returns the key's response if it has one. Inserting first makes a concurrent duplicate wait here. */
-  async #claim(tx: Queryable, entry: KeyEntry): Promise<EndpointResponse | undefined> {
+  async #claim(tx: Queryable, entry: IdempotencyEntry): Promise<EndpointResponse | undefined> {
     const inserted = await sql`${this.#insert(entry, null)} DO NOTHING`.execute(bookkeeping(tx));
     if (inserted.numAffectedRows === 1n) return undefined;
     return must(await this.#stored(tx, entry), 'the row that conflicted');
   }
 
-  async #store(tx: Tx, entry: KeyEntry, response: EndpointResponse): Promise<EndpointResponse> {
+  async #store(tx: Tx, entry: IdempotencyEntry, response: EndpointResponse): Promise<EndpointResponse> {
     // Unlike an UPDATE, this takes no predicate lock that other keys could conflict with.
     const insert = this.#insert(entry, encodeResponse(entry, response));
     await sql`${insert} DO UPDATE SET response = excluded.response`.execute(bookkeeping(tx, 'deferred'));
     return response;
   }
 
-  #insert({ id, fingerprint }: KeyEntry, response: string | null): RawBuilder<unknown> {
+  #insert({ id, fingerprint }: IdempotencyEntry, response: string | null): RawBuilder<unknown> {
     const created = Math.floor(this.#context.host.clock.wallMs());
     return sql`
       INSERT INTO holdfast_idempotency (service, id, fingerprint, created, response)
       VALUES (${this.#service}, ${id}, ${fingerprint}, ${created}, ${response}) ON CONFLICT (service, id)`;
   }
 
-  async #stored(from: Queryable, entry: KeyEntry): Promise<EndpointResponse | undefined> {
+  async #stored(from: Queryable, entry: IdempotencyEntry): Promise<EndpointResponse | undefined> {
     const row = await this.#read(from, entry);
-    const match = row && matchRow(entry, row);
+    const match = row && matchStoredResponse(entry, row);
     if (typeof match !== 'string') return match;
 
     const text = `The idempotency key ${JSON.stringify(entry.key)} was used with ${match}: use a new key.`;
@@ -172,16 +178,19 @@ export class IdempotencyStore {
    * Keys stored before `idempotencyScope` was set still replay. One with another input is ignored, because it
    * may be another tenant's.
    */
-  async #storedWithoutScope(entry: KeyEntry): Promise<EndpointResponse | undefined> {
+  async #storedWithoutScope(entry: IdempotencyEntry): Promise<EndpointResponse | undefined> {
     if (entry.scope === undefined) return undefined;
 
-    const row = await this.#read(this.#database, entryOf(this.#service, { ...entry, scope: undefined }));
-    const match = row && matchRow(entry, row);
+    const row = await this.#read(
+      this.#database,
+      idempotencyEntryOf(this.#service, { ...entry, scope: undefined }),
+    );
+    const match = row && matchStoredResponse(entry, row);
     return typeof match === 'string' ? undefined : match;
   }
 
-  async #read(from: Queryable, { id }: KeyEntry): Promise<KeyRow | undefined> {
-    const select = sql<KeyRow>`SELECT fingerprint, response FROM holdfast_idempotency
+  async #read(from: Queryable, { id }: IdempotencyEntry): Promise<IdempotencyRow | undefined> {
+    const select = sql<IdempotencyRow>`SELECT fingerprint, response FROM holdfast_idempotency
       WHERE service = ${this.#service} AND id = ${id}`;
     const { rows } = await select.execute(bookkeeping(from));
     return rows[0];

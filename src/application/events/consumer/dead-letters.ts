@@ -2,7 +2,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { ConsumerPlan } from '../options.ts';
-import { inTransaction, nextVersion, ownTables } from '../schema.ts';
+import { eventTables, inTransaction, nextVersion } from '../schema.ts';
 import type { ConsumerStatus, StoredEvent } from '../wire.ts';
 import { PartitionStore } from './store.ts';
 
@@ -11,7 +11,7 @@ export async function consumerStatus(
   { name: consumer, source }: ConsumerPlan,
   { database }: ServiceContext,
 ): Promise<ConsumerStatus> {
-  const tables = ownTables(database);
+  const tables = eventTables(database);
   // The cursor is read before the parked events are counted, so no event is missed between the two reads.
   const { position, lost } = await tables
     .selectFrom('holdfast_event_cursors')

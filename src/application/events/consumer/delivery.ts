@@ -4,12 +4,12 @@ import { sharesTransaction } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { ConsumerPlan } from '../options.ts';
-import { inTransaction, ownTables, type Tables } from '../schema.ts';
+import { eventTables, inTransaction, type Tables } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
 import { StaleCursor } from './store.ts';
 
 /** Records that the first `count` events have been handled. */
-export type Commit = (tx: Kysely<Tables>, count: number) => Promise<void>;
+export type RecordHandledEvents = (tx: Kysely<Tables>, count: number) => Promise<void>;
 
 /** The first `count` events are committed. `failure`, if set, is the error of the next event. */
 export interface DeliveryResult {
@@ -18,7 +18,7 @@ export interface DeliveryResult {
 }
 
 /** Runs a consumer's handler on batches of events. */
-export class Delivery {
+export class EventDelivery {
   /** How many events one call of `deliver` may handle. */
   readonly batchLengthMax: number;
   readonly #plan: ConsumerPlan;
@@ -36,7 +36,7 @@ export class Delivery {
   /**
    * Handles and commits as many events as fit into one batch. Rejects for a failure that no event has caused.
    */
-  async deliver(events: readonly StoredEvent[], commit: Commit): Promise<DeliveryResult> {
+  async deliver(events: readonly StoredEvent[], commit: RecordHandledEvents): Promise<DeliveryResult> {
     if (this.#plan.isTransactional && events.length > 0) {
       return this.#inTransaction(events.slice(0, this.batchLengthMax), commit);
     }
@@ -52,7 +52,10 @@ export class Delivery {
    * A failure rolls back the whole batch, so the batch is shortened until its first event is the one that
    * fails.
    */
-  async #inTransaction(events: readonly StoredEvent[], commit: Commit): Promise<DeliveryResult> {
+  async #inTransaction(
+    events: readonly StoredEvent[],
+    commit: RecordHandledEvents,
+  ): Promise<DeliveryResult> {
     let last: DeliveryResult | undefined;
     try {
       return await this.#scope.database.transaction().execute(async (tx) => {
@@ -61,7 +64,7 @@ export class Delivery {
           Object.assign(Object.create(this.#scope), this.#scope, { tx }),
         );
         if (last.failure !== undefined) throw last.failure.error;
-        await commit(ownTables(tx), last.count);
+        await commit(eventTables(tx), last.count);
         return last;
       });
     } catch (error) {

@@ -4,8 +4,8 @@ import { bookkeeping } from '../../../storage/database/index.ts';
 import type { Drainable } from '../../background/index.ts';
 import { limits } from '../limits.ts';
 import type { ConsumerPlan } from '../options.ts';
-import { repeat, type Task } from '../repeat.ts';
-import { ownTables, type Tables } from '../schema.ts';
+import { type RepeatedTask, repeat } from '../repeat.ts';
+import { eventTables, type Tables } from '../schema.ts';
 import { checkRenames } from './renames.ts';
 import { PartitionWorker, type WorkerParts } from './worker.ts';
 
@@ -23,7 +23,7 @@ export class ConsumerGroup implements Drainable {
   readonly #member: string;
   readonly #workers = new Map<string, PartitionWorker | 'next round'>();
   readonly #stopping = new Set<Promise<void>>();
-  readonly #heartbeat: Task;
+  readonly #heartbeat: RepeatedTask;
   #isDraining = false;
 
   static async join(plans: readonly ConsumerPlan[], parts: WorkerParts): Promise<ConsumerGroup> {
@@ -127,7 +127,7 @@ export class ConsumerGroup implements Drainable {
 
 async function createCursors(plan: ConsumerPlan, { service, scope }: WorkerParts): Promise<void> {
   const { name: consumer, partitions: parts, source } = plan;
-  const tables = ownTables(scope.database);
+  const tables = eventTables(scope.database);
   const stored = await tables
     .selectFrom('holdfast_event_cursors')
     .select(['parts', 'source'])

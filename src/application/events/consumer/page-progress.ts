@@ -1,6 +1,6 @@
 import type { Kysely } from 'kysely';
 import type { Tables } from '../schema.ts';
-import type { Page, StoredEvent } from '../wire.ts';
+import type { EventPage, StoredEvent } from '../wire.ts';
 import type { Cursor, CursorRow, PartitionStore } from './store.ts';
 
 /** Moves a partition's cursor through one page of events, a transaction at a time. */
@@ -16,7 +16,11 @@ export class PageProgress {
   /** The keys that have a parked event. Their later events are parked behind it. */
   #blockedKeys = new Set<string>();
 
-  static async start(store: PartitionStore, { row, hasParked }: Cursor, page: Page): Promise<PageProgress> {
+  static async start(
+    store: PartitionStore,
+    { row, hasParked }: Cursor,
+    page: EventPage,
+  ): Promise<PageProgress> {
     const progress = new PageProgress(store, row, page);
     if (hasParked) progress.#blockedKeys = await store.blockedKeys(row, page.events);
     if (progress.#history.lost > 0)
@@ -24,7 +28,7 @@ export class PageProgress {
     return progress;
   }
 
-  private constructor(store: PartitionStore, row: CursorRow, page: Page) {
+  private constructor(store: PartitionStore, row: CursorRow, page: EventPage) {
     this.row = row;
     this.#written = row;
     this.#store = store;

@@ -7,7 +7,7 @@ import type { Kysely } from 'kysely';
 import { bookkeeping } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { ownTables, type Partition, type Tables } from '../schema.ts';
+import { eventTables, type Partition, type Tables } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
 
 function spanOf(events: readonly StoredEvent[]): { oldest: number; newest: number } {
@@ -54,7 +54,7 @@ export async function trimReceipts(
   { database, host }: ServiceContext,
   signal: AbortSignal,
 ): Promise<void> {
-  const tables = ownTables(database);
+  const tables = eventTables(database);
   const beforeMs = Math.floor(host.clock.wallMs() - limits.receiptMs);
   const first = tables
     .selectFrom('holdfast_event_receipts')

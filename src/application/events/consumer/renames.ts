@@ -1,6 +1,6 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ConsumerPlan } from '../options.ts';
-import { ownTables } from '../schema.ts';
+import { eventTables } from '../schema.ts';
 import type { WorkerParts } from './worker.ts';
 
 /**
@@ -11,7 +11,7 @@ export async function checkRenames(
   plans: readonly ConsumerPlan[],
   { service, scope }: WorkerParts,
 ): Promise<void> {
-  const stored = await ownTables(scope.database)
+  const stored = await eventTables(scope.database)
     .selectFrom('holdfast_event_cursors')
     .select(['consumer', 'source'])
     .where((eb) => eb.and({ service, part: 0 }))

@@ -1,7 +1,7 @@
 import { type Kysely, sql } from 'kysely';
 import type { Random } from '../../../foundation/host/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
-import { inTransaction, nextVersion, ownTables, type Partition, type Tables } from '../schema.ts';
+import { eventTables, inTransaction, nextVersion, type Partition, type Tables } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
 import { addReceipt, excludeReceivedEvents } from './receipts.ts';
 
@@ -41,7 +41,7 @@ export class PartitionStore {
   }
 
   async load(): Promise<Cursor> {
-    const { due, parked, ...row } = await ownTables(this.#database)
+    const { due, parked, ...row } = await eventTables(this.#database)
       .selectFrom('holdfast_event_cursors')
       .selectAll()
       .select([
@@ -165,7 +165,7 @@ export class PartitionStore {
     return inTransaction(this.#database, readAndCheck, 'read only');
   }
 
-  #parked(from = ownTables(this.#database)) {
+  #parked(from = eventTables(this.#database)) {
     return from.selectFrom('holdfast_event_parked').where((eb) => eb.and(this.#partition));
   }
 }

@@ -5,10 +5,10 @@ import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { EventMetrics } from '../metrics.ts';
 import type { ConsumerPlan } from '../options.ts';
-import { pause, repeat, type Task } from '../repeat.ts';
+import { pause, type RepeatedTask, repeat } from '../repeat.ts';
 import { inTransaction, type Tables } from '../schema.ts';
-import type { Page, Pull, StoredEvent } from '../wire.ts';
-import { Delivery } from './delivery.ts';
+import type { EventPage, EventsRequest, StoredEvent } from '../wire.ts';
+import { EventDelivery } from './delivery.ts';
 import { PageProgress } from './page-progress.ts';
 import {
   type Cursor,
@@ -24,7 +24,7 @@ export interface WorkerParts {
   /** The service's context, which handlers get. */
   readonly scope: ServiceContext;
   readonly metrics: EventMetrics;
-  pull(source: string, pull: Pull, signal: AbortSignal): Promise<Page>;
+  pull(source: string, pull: EventsRequest, signal: AbortSignal): Promise<EventPage>;
 }
 
 /**
@@ -37,8 +37,8 @@ export class PartitionWorker {
   readonly #part: number;
   readonly #parts: WorkerParts;
   readonly #store: PartitionStore;
-  readonly #delivery: Delivery;
-  readonly #task: Task;
+  readonly #delivery: EventDelivery;
+  readonly #task: RepeatedTask;
   #outage: { readonly sinceMs: number; isLogged: boolean } | undefined;
 
   constructor(plan: ConsumerPlan, part: number, parts: WorkerParts) {
@@ -47,7 +47,7 @@ export class PartitionWorker {
     this.#part = part;
     this.#parts = parts;
     this.#store = new PartitionStore({ service, consumer: plan.name, part }, scope);
-    this.#delivery = new Delivery(plan, scope);
+    this.#delivery = new EventDelivery(plan, scope);
 
     this.#task = repeat(scope.host.clock, limits.recoverMs, (signal) =>
       this.#run(signal).catch((error: unknown) => {
@@ -94,11 +94,11 @@ export class PartitionWorker {
     }
   }
 
-  #pull({ row, dueMs }: Cursor, waitMs: number, signal: AbortSignal): Promise<Page> {
+  #pull({ row, dueMs }: Cursor, waitMs: number, signal: AbortSignal): Promise<EventPage> {
     const { name, source, types, partitions } = this.#plan;
     const untilRetryMs = dueMs - this.#nowMs();
 
-    const pull: Pull = {
+    const pull: EventsRequest = {
       consumer: `${this.#parts.service}/${name}`,
       names: [...types.keys()],
       part: this.#part,
@@ -111,7 +111,7 @@ export class PartitionWorker {
     return this.#parts.pull(source, pull, signal);
   }
 
-  async #consume(cursor: Cursor, page: Page, signal: AbortSignal): Promise<Cursor> {
+  async #consume(cursor: Cursor, page: EventPage, signal: AbortSignal): Promise<Cursor> {
     this.#reportGap(cursor.row, page);
     const progress = await PageProgress.start(this.#store, cursor, page);
 
@@ -207,7 +207,7 @@ export class PartitionWorker {
     else log.warn({ status: 'event failed', ...fields });
   }
 
-  #reportGap({ stream }: CursorRow, page: Page): void {
+  #reportGap({ stream }: CursorRow, page: EventPage): void {
     const { name: consumer, source } = this.#plan;
     const { log } = this.#parts.scope;
 
@@ -255,7 +255,7 @@ function isSamePosition(one: CursorRow, other: CursorRow): boolean {
   return one.position === other.position && one.stream === other.stream && one.mark === other.mark;
 }
 
-function changesCursor(page: Page, row: CursorRow): boolean {
+function changesCursor(page: EventPage, row: CursorRow): boolean {
   const { next: position, stream, mark = row.mark, lost = 0 } = page;
   return lost > 0 || !isSamePosition(row, { ...row, position, stream, mark });
 }

@@ -2,8 +2,8 @@ import { type CompiledQuery, type Kysely, sql } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { inTransaction, ownTables, type Tables } from '../schema.ts';
-import type { Page, Pull, StoredEvent } from '../wire.ts';
+import { eventTables, inTransaction, type Tables } from '../schema.ts';
+import type { EventPage, EventsRequest, StoredEvent } from '../wire.ts';
 
 /**
  * The events of one service, in order.
@@ -31,7 +31,7 @@ export class EventLog {
   constructor(service: string, context: ServiceContext) {
     this.#service = service;
     this.#context = context;
-    this.#tables = ownTables(context.database);
+    this.#tables = eventTables(context.database);
     this.#selectBounds = sql<Bounds>`SELECT stream, head, trimmed, stamped, stamp,
       (SELECT id FROM holdfast_events WHERE service = ${service} AND position = 0
         ORDER BY service, position, id LIMIT 1) AS pending
@@ -61,7 +61,7 @@ export class EventLog {
   }
 
   /** Gives positions to a batch of committed events. */
-  async sequence(): Promise<Batch> {
+  async sequence(): Promise<NumberedEvents> {
     const service = this.#service;
     const { clock, random } = this.#context.host;
 
@@ -100,9 +100,9 @@ export class EventLog {
 
   /** Returns a consumer's page without a query, if the batch begins where the consumer is and is complete. */
   pageOf(
-    { before, rows, mark }: Batch,
-    { stream, after, names, part, parts, ...pull }: Pull,
-  ): Page | undefined {
+    { before, rows, mark }: NumberedEvents,
+    { stream, after, names, part, parts, ...pull }: EventsRequest,
+  ): EventPage | undefined {
     if (stream !== this.stream || after !== before.head || pull.mark !== before.mark) return undefined;
     const wanted = rows.filter(({ name, hash }) => names.includes(name) && hash % parts === part);
     if (wanted.some(({ payload }) => payload === null)) return undefined;
@@ -149,10 +149,10 @@ export class EventLog {
   }
 
   async read(
-    { names, part, parts }: Pull,
+    { names, part, parts }: EventsRequest,
     after: number,
     head: number,
-  ): Promise<Pick<Page, 'events' | 'next'>> {
+  ): Promise<Pick<EventPage, 'events' | 'next'>> {
     const end = Math.min(head, after + limits.scanMax);
     if (end <= after) return { events: [], next: after };
     const wanted = this.#between(after, end)
@@ -223,7 +223,7 @@ type Row = Omit<StoredEvent, 'id'> & { readonly uid: string | null };
 type BatchRow = Omit<Row, 'payload'> & { readonly hash: number; readonly payload: string | null };
 
 /** The events that one transaction has given positions to. A large payload is left out. */
-export interface Batch {
+export interface NumberedEvents {
   readonly before: { readonly head: number; readonly mark: string };
   readonly rows: readonly BatchRow[];
   readonly mark: string;

@@ -2,22 +2,22 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { EventType } from '../event.ts';
 import { limits } from '../limits.ts';
-import type { LogStatus, Page, Pull } from '../wire.ts';
-import { type Batch, EventLog } from './log.ts';
+import type { EventPage, EventsRequest, LogStatus } from '../wire.ts';
+import { EventLog, type NumberedEvents } from './log.ts';
 import { outboxWriter } from './outbox.ts';
-import { Readers } from './readers.ts';
+import { ConsumerPositions } from './readers.ts';
 
 interface Waiter {
   /** The state of the log that the consumer has caught up with. */
   readonly mark: string;
   readonly head: number;
-  end(batch?: Batch): void;
+  end(batch?: NumberedEvents): void;
   fail(error: unknown): void;
 }
 
 /** Serves a service's events to long-polling consumers, and deletes those that are old and read. */
 export class Producer {
-  readonly readers: Readers;
+  readonly readers: ConsumerPositions;
   readonly #log: EventLog;
   readonly #names: readonly string[];
   readonly #context: ServiceContext;
@@ -43,7 +43,7 @@ export class Producer {
   }
 
   private constructor(service: string, publishes: readonly EventType[], context: ServiceContext) {
-    this.readers = new Readers(service, context);
+    this.readers = new ConsumerPositions(service, context);
     this.#log = new EventLog(service, context);
     this.#names = publishes.map(({ name }) => name);
     this.#context = context;
@@ -64,7 +64,7 @@ export class Producer {
     });
   }
 
-  async pull(pull: Pull): Promise<Page> {
+  async pull(pull: EventsRequest): Promise<EventPage> {
     if (this.#isClosed) throw new HoldfastError('unavailable', 'The instance is stopping.');
     const log = this.#log;
 
@@ -98,7 +98,7 @@ export class Producer {
 
   /** Returns where a consumer continues, which is further back if it has read events that were lost. */
   async #startOf(
-    { consumer, after, mark = '' }: Pull,
+    { consumer, after, mark = '' }: EventsRequest,
     head: number,
     newest: string,
   ): Promise<{ start: number; lost: number }> {
@@ -157,9 +157,9 @@ export class Producer {
     this.#wake?.();
   }
 
-  #waitForEvents(mark: string, head: number, waitMs: number): Promise<Batch | undefined> {
+  #waitForEvents(mark: string, head: number, waitMs: number): Promise<NumberedEvents | undefined> {
     return new Promise((resolve, reject) => {
-      const end = (batch?: Batch): void => {
+      const end = (batch?: NumberedEvents): void => {
         timer.cancel();
         this.#waiters.delete(waiter);
         resolve(batch);
@@ -193,7 +193,7 @@ export class Producer {
       this.#hasCommitted = false;
       this.#isSignalled = false;
 
-      let batch: Batch | undefined;
+      let batch: NumberedEvents | undefined;
       try {
         if (hasCommitted || (await log.refresh())) batch = await log.sequence();
         if (batch?.isFull) this.#hasCommitted = true;

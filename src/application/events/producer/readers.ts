@@ -2,11 +2,11 @@ import type { Kysely } from 'kysely';
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { ownTables, type Tables } from '../schema.ts';
-import type { Pull } from '../wire.ts';
+import { eventTables, type Tables } from '../schema.ts';
+import type { EventsRequest } from '../wire.ts';
 
 /** A producer's record of how far its consumers have read. The record may lag, which only delays deletion. */
-export class Readers {
+export class ConsumerPositions {
   readonly #service: string;
   readonly #tables: Kysely<Tables>;
   readonly #clock: Clock;
@@ -14,11 +14,11 @@ export class Readers {
 
   constructor(service: string, { database, host }: ServiceContext) {
     this.#service = service;
-    this.#tables = ownTables(database);
+    this.#tables = eventTables(database);
     this.#clock = host.clock;
   }
 
-  async record({ consumer, part, parts }: Pull, position: number, trimmed: number): Promise<void> {
+  async record({ consumer, part, parts }: EventsRequest, position: number, trimmed: number): Promise<void> {
     const id = `${consumer} ${part}`;
     const service = this.#service;
     const atMs = this.#clock.nowMs();

@@ -14,7 +14,7 @@ type End = (...args: unknown[]) => http.ServerResponse;
  * last request read has `Connection: close`. That includes requests from before the drain, because it is
  * decided when the headers are written.
  */
-export function countedResponses(
+export function connectionAwareResponseClass(
   connections: Connections,
   {
     clientErrors,

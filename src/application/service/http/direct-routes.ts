@@ -5,7 +5,7 @@ import type { DirectPort, DirectReply, DirectRoute } from '../port/front.ts';
 import { writeBatched } from '../requests/batching.ts';
 import { errorResponseFor, type ServedRequest } from '../requests/served-request.ts';
 import type { PortContext } from '../requests/serving.ts';
-import { dateLine, rawRequestParser, responseStart } from './raw-http.ts';
+import { dateLine, rawRequestParser, responseStatusLines } from './raw-http.ts';
 
 /** A last path segment that needs no decoding. */
 const plainSegment = /^[\w~:@-][\w~:@.-]{0,199}$/;
@@ -75,7 +75,7 @@ export class DirectRoutes {
 
     const reply = new Reply((status, lines, body) => {
       const isOpen = socket.writable;
-      const text = responseStart(status, raw) + lines + this.#textOf(body, port.isDraining());
+      const text = responseStatusLines(status, raw) + lines + this.#textOf(body, port.isDraining());
       if (served !== undefined) served.sentAtMs = host.clock.nowMs();
       if (isOpen) writeBatched(socket, text, 'utf8');
 

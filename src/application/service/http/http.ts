@@ -16,7 +16,7 @@ import { AllowedMethods } from './allow.ts';
 import { readBodiesAsJson } from './body.ts';
 import type { ClientErrors } from './client-errors.ts';
 import { lazyCompilers, markCompilersAsDefault } from './schema-compilers.ts';
-import { noteHandler, servedRequestOf } from './served.ts';
+import { recordHandlerPromise, servedRequestOf } from './served.ts';
 import type { HttpTransport } from './transport.ts';
 
 export interface HttpOptions extends PortContext {
@@ -53,7 +53,7 @@ export function createApp(options: HttpOptions): FastifyInstance {
     const { handler } = route;
     route.handler = function (request, reply) {
       const handled = handler.call(this, request, reply);
-      noteHandler(reply.raw, handled);
+      recordHandlerPromise(reply.raw, handled);
       return handled;
     };
   });

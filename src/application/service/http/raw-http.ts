@@ -39,7 +39,7 @@ const isUnusual = (name: string): boolean =>
   name === 'content-encoding' || name === 'expect' || name === 'set-cookie';
 
 /** Returns the status line, and the header that proves which service responds if the status needs it. */
-export function responseStart(status: number, { headers }: RawRequest): string {
+export function responseStatusLines(status: number, { headers }: RawRequest): string {
   const addressee = needsAddressee(status) ? headers[addresseeHeader] : undefined;
   const line = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\n`;
   return addressee === undefined ? line : `${line}${addresseeHeader}: ${addressee}\r\n`;

@@ -22,10 +22,10 @@ export function recordResponseSent(response: ServedResponse, atMs: number): void
 }
 
 /** Records the handler's promise, in case the caller disconnects before it settles. */
-export function noteHandler(response: ServedResponse, handled: unknown): void {
+export function recordHandlerPromise(response: ServedResponse, handled: unknown): void {
   if (handled instanceof Promise) response[handling] = handled;
 }
 
-export function handlerOf(response: ServedResponse): Promise<unknown> | undefined {
+export function handlerPromiseOf(response: ServedResponse): Promise<unknown> | undefined {
   return response[handling];
 }

@@ -4,11 +4,11 @@ import { runInContext } from '../../../network/calls/serving/index.ts';
 import { type ErrorResponse, errorHeaders, refusal } from '../errors.ts';
 import { isAlwaysAnswered } from '../lifecycle/health.ts';
 import { deferToEndOfTurn } from '../requests/batching.ts';
-import { tooBusy } from '../requests/intake.ts';
+import { tooBusyError } from '../requests/intake.ts';
 import type { ServedRequest } from '../requests/served-request.ts';
 import type { PortContext } from '../requests/serving.ts';
 import type { ClientErrors } from './client-errors.ts';
-import { attachServedRequest, handlerOf, servedRequestOf } from './served.ts';
+import { attachServedRequest, handlerPromiseOf, servedRequestOf } from './served.ts';
 import { hasOneHost, toOriginForm } from './target.ts';
 
 /** As Fastify reads it: `type/subtype`, then parameters. */
@@ -56,7 +56,7 @@ export class HttpTransport {
       this.#start(response);
     } else {
       requests?.shed();
-      this.#refuse(response, { ...refusal(503, tooBusy), retryAfterS: limits.retryAfterS });
+      this.#refuse(response, { ...refusal(503, tooBusyError), retryAfterS: limits.retryAfterS });
     }
   };
 
@@ -137,7 +137,7 @@ function onAdmittedClose(this: ServerResponse): void {
   }
 
   // A handler that returns no promise has ended when it responds.
-  const release = served.abandon(handlerOf(this));
+  const release = served.abandon(handlerPromiseOf(this));
   const end = this.end as (...args: unknown[]) => ServerResponse;
   const respond = (...args: unknown[]): ServerResponse => {
     release();

@@ -7,7 +7,7 @@ import type { GrpcTransport } from '../grpc/grpc.ts';
 import type { ServiceLimits } from '../limits.ts';
 import type { LinkEndpoints } from '../links/link-endpoints.ts';
 import type { PortListener } from '../port/listener.ts';
-import type { Intake } from '../requests/intake.ts';
+import type { RequestIntake } from '../requests/intake.ts';
 import type { ServiceTelemetry } from '../telemetry/telemetry.ts';
 import type { RegistryConnection } from './registration.ts';
 import { within } from './waiting.ts';
@@ -20,7 +20,7 @@ export interface DrainParts {
   readonly delayMs: number;
   readonly log: Logger;
   readonly listener: PortListener;
-  readonly intake: Intake;
+  readonly intake: RequestIntake;
   readonly telemetry: ServiceTelemetry;
   readonly grpc: GrpcTransport | undefined;
   readonly registry: RegistryConnection;

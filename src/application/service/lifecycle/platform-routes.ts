@@ -3,7 +3,7 @@ import type { Calls, InstanceState } from '../../../network/calls/index.ts';
 import type { ServiceContext } from '../define.ts';
 import { addFaultRoutes } from '../faults/faults.ts';
 import { addCallsRoute } from '../outbound/calls.ts';
-import { addReplacedRoute } from '../requests/replaced-route.ts';
+import { addReplacedAttemptRoute } from '../requests/replaced-route.ts';
 import type { PortContext } from '../requests/serving.ts';
 import { settingsOf } from '../settings/settings.ts';
 import type { ServiceDatabase } from '../storage/database.ts';
@@ -35,7 +35,7 @@ export function addPlatformRoutes(
   parts.telemetry.addRoute(app);
   addFaultRoutes(app, host.faults, requireKey);
   addEjectionRoutes(app, parts.setEjected, requireKey);
-  addReplacedRoute(app, intake.replaced, env.clusterKey);
+  addReplacedAttemptRoute(app, intake.replaced, env.clusterKey);
   addCallsRoute(app, parts.allCalls, requireKey);
   app.get(`${internalPrefix}settings`, { onRequest: requireKey }, () => settingsOf(env, limits));
 }

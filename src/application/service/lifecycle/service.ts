@@ -20,10 +20,10 @@ import { noOutbound, openOutbound } from '../outbound/outbound.ts';
 import type { DirectRoute } from '../port/front.ts';
 import { PortListener } from '../port/listener.ts';
 import { addressOf, checkPort, openPort } from '../port/open-port.ts';
-import { type AcceptSocket, ownProtocol, ownProtocolRefusal } from '../port/own-protocol.ts';
+import { type AcceptSocket, customProtocol, customProtocolRefusal } from '../port/own-protocol.ts';
 import { PortTls } from '../port/port-tls.ts';
 import type { Endpoint } from '../requests/endpoints.ts';
-import { Intake } from '../requests/intake.ts';
+import { RequestIntake } from '../requests/intake.ts';
 import type { PortContext } from '../requests/serving.ts';
 import type { ServiceEnvironment } from '../settings/environment.ts';
 import { ServiceDatabase } from '../storage/database.ts';
@@ -50,7 +50,7 @@ export class Service implements ColocatedService {
   readonly #limits: ServiceLimits;
   readonly #registry: RegistryConnection;
   #outbound = noOutbound;
-  readonly #intake: Intake;
+  readonly #intake: RequestIntake;
   readonly #serving: PortContext;
   readonly #transport: HttpTransport;
   readonly #clientErrors: ClientErrors;
@@ -108,7 +108,7 @@ export class Service implements ColocatedService {
     const { requests } = this.#telemetry;
     const onBug = (error: AssertionFailure): void => this.#onBug(error);
     const names = [this.name, options.env?.HOLDFAST_SERVICE ?? this.name];
-    this.#intake = new Intake(names, { host, limits, errorBody, log, requests, onBug });
+    this.#intake = new RequestIntake(names, { host, limits, errorBody, log, requests, onBug });
     this.#serving = this.#intake.serving;
     this.#transport = new HttpTransport(this.#serving, this.#clientErrors);
   }
@@ -266,7 +266,7 @@ export class Service implements ColocatedService {
       onDrain: (end) => this.#drainCallbacks.push(end),
       notificationRelay: colocation?.notificationRelay,
       acceptConnections: (magic, accept) => {
-        if (colocation !== undefined) throw ownProtocolRefusal(this.name);
+        if (colocation !== undefined) throw customProtocolRefusal(this.name);
         this.#acceptConnections(magic, this.#definition.allow?.connections, accept);
       },
       acceptWebSockets: (accept) =>
@@ -303,7 +303,7 @@ export class Service implements ColocatedService {
   #acceptConnections(magic: Uint8Array, callers: Callers | undefined, accept: AcceptSocket): void {
     const { network } = this.#options.host;
     const listener = must(this.#listener, 'connections are accepted by what `http` sets up');
-    listener.speak(ownProtocol({ magic, callers, accept, network, log: this.log }));
+    listener.speak(customProtocol({ magic, callers, accept, network, log: this.log }));
   }
 
   async #createListener(context: ServiceContext): Promise<PortListener> {

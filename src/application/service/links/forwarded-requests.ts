@@ -1,14 +1,14 @@
 import { ignore } from '../../../foundation/std/index.ts';
 import type { LinkStream, StreamHandlers } from '../../../network/link/index.ts';
-import { dateLine, type RawRequest, rawRequestParser, responseStart } from '../http/raw-http.ts';
+import { dateLine, type RawRequest, rawRequestParser, responseStatusLines } from '../http/raw-http.ts';
 import { EndpointRouter } from '../requests/endpoint-router.ts';
 import type { Endpoint, EndpointRequest, EndpointResponse } from '../requests/endpoints.ts';
 import type { ServedRequest } from '../requests/served-request.ts';
 import type { PortContext } from '../requests/serving.ts';
-import type { LinkDelivery } from './link-delivery.ts';
+import type { LinkDrainBarrier } from './link-delivery.ts';
 
 interface LinkServing extends PortContext {
-  readonly delivery: LinkDelivery;
+  readonly delivery: LinkDrainBarrier;
 }
 
 /** The size of one write to a stream. */
@@ -54,13 +54,13 @@ export class ForwardedRequests {
 class StreamResponse implements StreamHandlers {
   readonly #raw: RawRequest;
   readonly #stream: LinkStream;
-  readonly #delivery: LinkDelivery;
+  readonly #delivery: LinkDrainBarrier;
   #served: ServedRequest | undefined;
   #handled: Promise<void> | undefined;
   #status = 0;
   #unsent: Buffer | undefined;
 
-  constructor(raw: RawRequest, stream: LinkStream, delivery: LinkDelivery) {
+  constructor(raw: RawRequest, stream: LinkStream, delivery: LinkDrainBarrier) {
     this.#raw = raw;
     this.#stream = stream;
     this.#delivery = delivery;
@@ -97,7 +97,7 @@ class StreamResponse implements StreamHandlers {
   }
 
   #respond(response: EndpointResponse): void {
-    this.#unsent = Buffer.from(responseStart(response.status, this.#raw) + textOf(response));
+    this.#unsent = Buffer.from(responseStatusLines(response.status, this.#raw) + textOf(response));
     this.#status = response.status;
     this.writable();
   }

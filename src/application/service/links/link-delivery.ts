@@ -6,7 +6,7 @@ import type { PortContext } from '../requests/serving.ts';
 const busyRetryMs = 20;
 
 /** Lets a drain wait until callers have read their responses, which closing their links could destroy. */
-export class LinkDelivery {
+export class LinkDrainBarrier {
   readonly #serving: PortContext;
   readonly #respondedAtMs = new WeakMap<Link, number>();
 

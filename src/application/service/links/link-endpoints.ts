@@ -30,11 +30,11 @@ import {
   type StreamHandlers,
 } from '../../../network/link/index.ts';
 import { callerCheck } from '../access/callers.ts';
-import { paramsOf, queryOf, suspiciousBody } from '../requests/endpoint-router.ts';
+import { paramsOf, prototypeKeyPattern, queryOf } from '../requests/endpoint-router.ts';
 import type { Endpoint, EndpointRequest, EndpointResponse } from '../requests/endpoints.ts';
 import type { PortContext } from '../requests/serving.ts';
 import { ForwardedRequests, refuseForwarded } from './forwarded-requests.ts';
-import { LinkDelivery } from './link-delivery.ts';
+import { LinkDrainBarrier } from './link-delivery.ts';
 
 export interface LinkEndpointsOptions extends PortContext {
   readonly clusterKey: string | undefined;
@@ -59,7 +59,7 @@ export class LinkEndpoints {
    * Links are kept separately for each calling service, so that one caller cannot displace another's link.
    */
   readonly #links = new Map<string | undefined, Links>();
-  readonly #delivery: LinkDelivery;
+  readonly #delivery: LinkDrainBarrier;
   readonly #forwarded: ForwardedRequests | undefined;
   /** The addresses and the caller of each accepted connection. */
   readonly #sockets = new WeakMap<object, EndpointRequest['socket']>();
@@ -68,7 +68,7 @@ export class LinkEndpoints {
 
   constructor(endpoints: readonly Endpoint[], options: LinkEndpointsOptions) {
     this.#options = options;
-    const delivery = new LinkDelivery(options);
+    const delivery = new LinkDrainBarrier(options);
     this.#delivery = delivery;
     if (options.takesForwarded)
       this.#forwarded = new ForwardedRequests(endpoints, { ...options, delivery });
@@ -195,7 +195,7 @@ export class LinkEndpoints {
     socket: object,
   ): EndpointRequest | undefined {
     const [, target, , , , , user, json, key] = lines;
-    if (suspiciousBody.test(json)) return undefined;
+    if (prototypeKeyPattern.test(json)) return undefined;
     const headers = {
       ...typedHeaders,
       ...(user !== '' && { [userHeader]: user, ...keyHeaders(this.#options.clusterKey) }),

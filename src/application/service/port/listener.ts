@@ -3,13 +3,13 @@ import type { Http2Server } from 'node:http2';
 import { createServer as createTcpServer, type Server, type Socket } from 'node:net';
 import { assert, must } from '../../../foundation/std/index.ts';
 import { refusal } from '../errors.ts';
-import { countedResponses } from '../http/counted-responses.ts';
+import { connectionAwareResponseClass } from '../http/counted-responses.ts';
 import { hasOneHost } from '../http/target.ts';
 import type { RequestTelemetry } from '../telemetry/requests.ts';
 import { Connections, type ConnectionsOptions } from './connections.ts';
 import { readFirstBytes, startsWith } from './first-bytes.ts';
 import type { AcceptWebSocket, DirectPort, HttpFront, MakeFront } from './front.ts';
-import type { OwnProtocol } from './own-protocol.ts';
+import type { CustomProtocol } from './own-protocol.ts';
 import type { PortTls } from './port-tls.ts';
 
 // An import would evaluate every export, and so load Node's own WebSocket and fetch client.
@@ -41,7 +41,7 @@ export class PortListener {
   readonly #connections: Connections;
   #isDraining = false;
   #second: Server | undefined;
-  #ownProtocol: OwnProtocol | undefined;
+  #ownProtocol: CustomProtocol | undefined;
   #front: HttpFront | undefined;
   #acceptDirect: ((socket: Socket, bytes: Buffer) => void) | undefined;
   #acceptWebSocket: AcceptWebSocket | undefined;
@@ -74,7 +74,7 @@ export class PortListener {
           hasOneHost(request) &&
           options.isMisdirected?.(request.headers) !== true &&
           tls?.refusalOf(request) === undefined,
-        ServerResponse: countedResponses(connections, options, () => this.#isDraining),
+        ServerResponse: connectionAwareResponseClass(connections, options, () => this.#isDraining),
       },
       (request, response) => {
         const { read, responses, last } = connections.useOf(request.socket) ?? neverUsed;
@@ -104,7 +104,7 @@ export class PortListener {
   }
 
   /** Registers a custom protocol. Call it at most once, before the port opens. */
-  speak(protocol: OwnProtocol): void {
+  speak(protocol: CustomProtocol): void {
     assert(this.#ownProtocol === undefined, 'one protocol of its own is registered');
     this.#ownProtocol = protocol;
   }

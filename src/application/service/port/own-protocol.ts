@@ -6,7 +6,7 @@ import { callerOf } from '../../../foundation/tls/index.ts';
 import { type Callers, callerCheck } from '../access/callers.ts';
 
 /** A custom protocol beside HTTP, which gets the connections that begin with `magic`. */
-export interface OwnProtocol {
+export interface CustomProtocol {
   readonly magic: Uint8Array;
   /** Takes the connection, its first bytes put back. */
   readonly take: (socket: Socket) => void;
@@ -20,13 +20,13 @@ export type AcceptSocket = (
 ) => ConnectionHandlers;
 
 /** Hands the connections of the listed services to `accept`, and closes the others. */
-export function ownProtocol(options: {
+export function customProtocol(options: {
   readonly magic: Uint8Array;
   readonly callers: Callers | undefined;
   readonly accept: AcceptSocket;
   readonly network: Network;
   readonly log: Logger;
-}): OwnProtocol {
+}): CustomProtocol {
   const { magic, callers, accept, network, log } = options;
   assert(network.adopt !== undefined, 'the host has sockets');
   const checkCaller = callerCheck(callers, 'allow.connections');
@@ -51,7 +51,7 @@ export function ownProtocol(options: {
  * A custom protocol connects instances that find each other through a registry, so it cannot work without
  * one.
  */
-export function ownProtocolRefusal(service: string): HoldfastError {
+export function customProtocolRefusal(service: string): HoldfastError {
   const text =
     `${service} uses acceptConnections, as replicas and an InvalidationSource do, and its instances cannot ` +
     'reach each other under holdfast serve. Run it with holdfast up or holdfast run.';

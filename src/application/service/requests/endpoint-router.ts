@@ -5,7 +5,7 @@ import { isAlwaysAnswered } from '../lifecycle/health.ts';
 import type { Endpoint, EndpointRequest } from './endpoints.ts';
 
 /** The HTTP parser rejects keys that could reach a prototype. A body that may have one is left to it. */
-export const suspiciousBody = /__proto__|constructor|\\u00[4-7]/;
+export const prototypeKeyPattern = /__proto__|constructor|\\u00[4-7]/;
 
 /** No segment is empty or needs decoding. */
 const plainPath = /^(?:\/|(?:\/[\w~:@.,+=-]+)+)$/;
@@ -77,7 +77,7 @@ function bodyOf({ headers, body }: RawRequest, { ignoresBody }: Endpoint): unkno
   if (type === undefined && body.length === 0) return undefined;
   const text = body.toString();
   const isOtherType = !jsonType.test(type ?? 'application/json');
-  if (ignoresBody || isOtherType || !isUtf8(body) || suspiciousBody.test(text)) {
+  if (ignoresBody || isOtherType || !isUtf8(body) || prototypeKeyPattern.test(text)) {
     throw new SyntaxError('The body is not plain JSON.');
   }
   return text === '' ? undefined : JSON.parse(text);

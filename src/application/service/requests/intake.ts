@@ -12,7 +12,7 @@ import { Admission } from './admission.ts';
 import { type RequestHead, type RequestSlot, ServedRequest } from './served-request.ts';
 import type { PortContext } from './serving.ts';
 
-export const tooBusy = 'The service is too busy: try again in a moment.';
+export const tooBusyError = 'The service is too busy: try again in a moment.';
 
 const nothingWaits = (): void => {};
 
@@ -20,7 +20,7 @@ const nothingWaits = (): void => {};
  * The entry point of every request, whichever transport carries it. It counts the requests in flight, rejects
  * the excess, and gives each of the others the context from its headers.
  */
-export class Intake {
+export class RequestIntake {
   readonly serving: PortContext;
   /** The name of the service, and the one that it is registered by if it runs as a `command`. */
   readonly names: readonly string[];

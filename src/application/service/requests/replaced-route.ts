@@ -4,7 +4,7 @@ import { everyService } from '../access/callers.ts';
 import { keyGuard } from '../access/key.ts';
 
 /** Adds the route by which a caller says that it has replaced an attempt, which then must not commit. */
-export function addReplacedRoute(
+export function addReplacedAttemptRoute(
   app: FastifyInstance,
   replaced: ReplacedAttempts,
   clusterKey: string | undefined,

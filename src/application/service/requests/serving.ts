@@ -4,13 +4,13 @@ import type { Logger } from '../../../foundation/telemetry/index.ts';
 import type { ErrorBody } from '../errors.ts';
 import type { ServiceLimits } from '../limits.ts';
 import type { RequestTelemetry } from '../telemetry/requests.ts';
-import type { Intake } from './intake.ts';
+import type { RequestIntake } from './intake.ts';
 
 /** What all protocols of a service's port share. */
 export interface PortContext {
   readonly host: Host;
   readonly limits: ServiceLimits;
-  readonly intake: Intake;
+  readonly intake: RequestIntake;
   /** Records each request that ends, except those of the platform's endpoints. */
   readonly requests?: RequestTelemetry | undefined;
   readonly errorBody: ErrorBody;

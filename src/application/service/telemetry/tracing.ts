@@ -16,7 +16,7 @@ import { attemptSpan, callSpan } from './call-spans.ts';
 import { WallTime } from './wall-time.ts';
 
 /** A finished request or message. */
-export interface ServedWork {
+export interface FinishedRequestOrMessage {
   readonly name: string;
   readonly kind: SpanKind;
   /** Monotonic, on this host's clock. */
@@ -74,7 +74,7 @@ export class Tracing {
     return false;
   }
 
-  add(context: CallContext, work: ServedWork): void {
+  add(context: CallContext, work: FinishedRequestOrMessage): void {
     const { calls = [] } = context;
     context.calls = undefined;
     const offsetMs = this.#wall.offsetMs();
@@ -145,7 +145,7 @@ export class Tracing {
 const isOfRequest = (context: CallContext): boolean =>
   context.isServed || context.parentSpanId !== undefined;
 
-function servedSpan(context: CallContext, work: ServedWork, offsetMs: number): Span {
+function servedSpan(context: CallContext, work: FinishedRequestOrMessage, offsetMs: number): Span {
   const { name, kind, endedAtMs, durationMs, errorType, attributes } = work;
   const exception =
     errorType === undefined || context.thrown === undefined ? undefined : exceptionOf(context.thrown);

@@ -1,7 +1,7 @@
 import { bookkeeping, type Queryable } from '../../../storage/database/index.ts';
 import type { TransactionLog } from '../coordinator/log.ts';
 import { type ChildrenProgress, detailsOf, type TransactionDetails } from '../coordinator/status.ts';
-import type { Family } from '../core/family.ts';
+import type { ChildSagaFamily } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { limits } from '../limits.ts';
 import { readChildren, readFamily } from './rows.ts';
@@ -34,7 +34,10 @@ export async function detailsWithChildren(
 }
 
 /** The first child that failed, those that have been active the longest, and then the latest. */
-function shownPositions({ firstFailedPosition, active, startedCount }: Family, count: number): number[] {
+function shownPositions(
+  { firstFailedPosition, active, startedCount }: ChildSagaFamily,
+  count: number,
+): number[] {
   const latest = Array.from(
     { length: Math.min(count, startedCount) },
     (_, index) => startedCount - 1 - index,
@@ -43,7 +46,7 @@ function shownPositions({ firstFailedPosition, active, startedCount }: Family, c
   return [...positions].slice(0, count).sort((a, b) => a - b);
 }
 
-function countsOf(family: Family): Omit<ChildrenProgress, 'shown'> {
+function countsOf(family: ChildSagaFamily): Omit<ChildrenProgress, 'shown'> {
   const {
     total,
     startedCount,

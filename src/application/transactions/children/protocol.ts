@@ -10,29 +10,36 @@ import {
   cancelChild,
   denyAbort,
   hasIrreversibleEffect,
-  linkOf,
+  parentLinkOf,
   waitForChildren,
 } from '../core/child.ts';
 import {
-  type Family,
-  hasCompensatedAll,
-  hasRunAll,
+  type ChildSagaFamily,
+  hasCompensatedAllChildren,
+  hasRunAllChildren,
   preventsParentAbort,
-  recordEnd,
-  recordFailure,
+  recordChildEnd,
+  recordChildFailure,
   takeChildrenToCompensate,
   takeChildrenToStart,
 } from '../core/family.ts';
-import { cancellation, finish, park, stateOf, type TransactionRecord, wake } from '../core/record.ts';
+import {
+  cancellation,
+  finish,
+  releaseLeaseUntil,
+  stateOf,
+  type TransactionRecord,
+  wake,
+} from '../core/record.ts';
 import { isCancelling } from '../core/saga.ts';
 import type { SagaTree } from './tree.ts';
 
 /** Answers the request of a child, and leaves it due unless it has to wait. */
-export async function answerChild(tree: SagaTree, child: TransactionRecord): Promise<void> {
-  const link = linkOf(child);
+export async function handleChildRequest(tree: SagaTree, child: TransactionRecord): Promise<void> {
+  const link = parentLinkOf(child);
   const { request } = link;
   link.request = undefined;
-  park(child, tree.nowMs);
+  releaseLeaseUntil(child, tree.nowMs);
   if (isCancelling(child)) return;
 
   const family = await tree.family(link.familyId);
@@ -42,10 +49,10 @@ export async function answerChild(tree: SagaTree, child: TransactionRecord): Pro
 }
 
 /** Lets a parent wait for its children, or for their compensation if it is aborted. */
-export async function awaitFamily(
+export async function parkUntilChildrenEnd(
   tree: SagaTree,
   parent: TransactionRecord,
-  family: Family,
+  family: ChildSagaFamily,
 ): Promise<void> {
   tree.families.set(family.id, family);
   waitForChildren(parent, family.id);
@@ -63,31 +70,35 @@ export async function awaitFamily(
 /**
  * Starts or compensates further children up to the concurrency limit, and wakes the parent when none is left.
  */
-export async function advanceFamily(tree: SagaTree, family: Family): Promise<void> {
+export async function advanceChildren(tree: SagaTree, family: ChildSagaFamily): Promise<void> {
   const starting = tree.isCompensating ? [] : takeChildrenToStart(family);
   for (const child of await tree.childrenAt(family, starting)) {
     // The permissions that are already certain are stored with the child, which then need not request them.
-    linkOf(child).isPivotGranted = family.isIrreversible;
-    linkOf(child).mustSucceed = family.isIrreversible && !family.collectsFailures;
+    parentLinkOf(child).isPivotGranted = family.isIrreversible;
+    parentLinkOf(child).mustSucceed = family.isIrreversible && !family.collectsFailures;
     wake(child, tree.nowMs);
   }
 
   for (const child of await tree.childrenAt(family, takeChildrenToCompensate(family)))
     cancelChild(child, tree.nowMs);
 
-  const isOver = family.isStopped ? hasCompensatedAll(family) : hasRunAll(family);
+  const isOver = family.isStopped ? hasCompensatedAllChildren(family) : hasRunAllChildren(family);
   if (isOver) wake(await tree.parentOf(family), tree.nowMs);
 }
 
-async function answerPivot(tree: SagaTree, child: TransactionRecord, family: Family): Promise<void> {
+async function answerPivot(
+  tree: SagaTree,
+  child: TransactionRecord,
+  family: ChildSagaFamily,
+): Promise<void> {
   if (await stopIfAborted(tree, family)) return cancelChild(child, tree.nowMs);
 
-  linkOf(child).isPivotGranted = true;
+  parentLinkOf(child).isPivotGranted = true;
   await setPin(tree, child, 'held');
 }
 
 /** Returns whether an ancestor is aborted or cancelled. If so, the sagas in between are aborted too. */
-async function stopIfAborted(tree: SagaTree, family: Family): Promise<boolean> {
+async function stopIfAborted(tree: SagaTree, family: ChildSagaFamily): Promise<boolean> {
   if (family.isStopped) return true;
   if (preventsParentAbort(family)) return false;
 
@@ -104,8 +115,12 @@ async function stopIfAborted(tree: SagaTree, family: Family): Promise<boolean> {
   return true;
 }
 
-async function answerAbort(tree: SagaTree, child: TransactionRecord, family: Family): Promise<void> {
-  const link = linkOf(child);
+async function answerAbort(
+  tree: SagaTree,
+  child: TransactionRecord,
+  family: ChildSagaFamily,
+): Promise<void> {
+  const link = parentLinkOf(child);
   if (!hasIrreversibleEffect(child)) {
     link.isPivotGranted = false;
     await setPin(tree, child, 'released');
@@ -137,13 +152,17 @@ async function abortUpwards(
   if (!(await abortUpwards(tree, parent, refuser))) return false;
 
   family.isStopped = true;
-  recordFailure(family, member.parent.position);
+  recordChildFailure(family, member.parent.position);
   abortParent(parent, must(refuser.cause, 'the cause of an abort'), tree.nowMs);
   return true;
 }
 
-async function takeReport(tree: SagaTree, child: TransactionRecord, family: Family): Promise<void> {
-  const link = linkOf(child);
+async function takeReport(
+  tree: SagaTree,
+  child: TransactionRecord,
+  family: ChildSagaFamily,
+): Promise<void> {
+  const link = parentLinkOf(child);
   child.decision ??= 'commit';
   finish(child, tree.nowMs);
 
@@ -153,7 +172,7 @@ async function takeReport(tree: SagaTree, child: TransactionRecord, family: Fami
   await setPin(tree, child, wasGranted && hasIrreversibleEffect(child) ? 'permanent' : 'released');
 
   if (stateOf(child) === 'abandoned') family.hasAbandoned = true;
-  recordEnd(family, link.position, child.decision === 'commit');
+  recordChildEnd(family, link.position, child.decision === 'commit');
 }
 
 /**
@@ -165,7 +184,7 @@ async function setPin(
   child: TransactionRecord,
   pin: 'held' | 'released' | 'permanent',
 ): Promise<void> {
-  const { familyId, position } = linkOf(child);
+  const { familyId, position } = parentLinkOf(child);
   const family = await tree.family(familyId);
   const wasPinned = preventsParentAbort(family);
 

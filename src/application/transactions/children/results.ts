@@ -1,6 +1,6 @@
 import type { FieldProblem } from '../../../foundation/schema/index.ts';
 import type { TransactionLog } from '../coordinator/log.ts';
-import type { Family } from '../core/family.ts';
+import type { ChildSagaFamily } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { limits } from '../limits.ts';
 import type { StoredResult } from '../values.ts';
@@ -26,7 +26,10 @@ function settledResultOf(child: TransactionRecord, position: string): StoredResu
 }
 
 /** The results of all children, in order. As for any step, a result that is too large is recorded as lost. */
-export async function resultOfFamily(log: TransactionLog, family: Family): Promise<StoredResult> {
+export async function resultsOfAllChildren(
+  log: TransactionLog,
+  family: ChildSagaFamily,
+): Promise<StoredResult> {
   const results: unknown[] = [];
   const lost: FieldProblem[] = [];
   let length = 0;

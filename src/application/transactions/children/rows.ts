@@ -2,8 +2,8 @@
 import { hash } from 'node:crypto';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { TransactionLog } from '../coordinator/log.ts';
-import type { Executor } from '../coordinator/table.ts';
-import type { Family } from '../core/family.ts';
+import type { LogTableAccess } from '../coordinator/table.ts';
+import type { ChildSagaFamily } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
 
 /** A family's id is random and is never shown, so a child's id does not reveal those of its siblings. */
@@ -16,7 +16,11 @@ export const rootIdOf = ({ id, parent }: TransactionRecord): string => parent?.r
 export const missingRowError = (what: string): HoldfastError =>
   new HoldfastError('unavailable', `The database has lost ${what}.`);
 
-export async function readFamily(log: TransactionLog, executor: Executor, id: string): Promise<Family> {
+export async function readFamily(
+  log: TransactionLog,
+  executor: LogTableAccess,
+  id: string,
+): Promise<ChildSagaFamily> {
   const text = `SELECT data FROM ${log.familiesTable} WHERE id = ?`;
   const [row] = await log.children.query<{ data: string }>(executor, text, [id]);
   if (row === undefined) throw missingRowError('the children of a step');

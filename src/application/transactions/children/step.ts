@@ -5,15 +5,15 @@ import { newId, type TransactionLog } from '../coordinator/log.ts';
 import { newRecord } from '../coordinator/plan.ts';
 import { resultsOf } from '../coordinator/results.ts';
 import { hasIrreversibleEffect } from '../core/child.ts';
-import { type Family, hasCompensatedAll, hasRunAll } from '../core/family.ts';
+import { type ChildSagaFamily, hasCompensatedAllChildren, hasRunAllChildren } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { currentStep, type StepOutcome } from '../core/saga.ts';
 import { limits } from '../limits.ts';
 import { refuseUnstorableText } from '../unstorable-text.ts';
-import { storable } from '../values.ts';
+import { toStorableValue } from '../values.ts';
 import type { ChildrenPlan } from './define.ts';
-import { awaitFamily } from './protocol.ts';
-import { resultOfChild, resultOfFamily } from './results.ts';
+import { parkUntilChildrenEnd } from './protocol.ts';
+import { resultOfChild, resultsOfAllChildren } from './results.ts';
 import { childIdOf, readChildren, readFamily, rootIdOf, splitIntoBatches } from './rows.ts';
 import type { TreeChange } from './tree-writer.ts';
 
@@ -44,17 +44,20 @@ export class ChildrenStep {
 
     const family = await readFamily(log, bookkeeping(context.database), familyId);
     const isCompensating = parent.decision === 'abort';
-    const isOver = isCompensating ? hasCompensatedAll(family) : hasRunAll(family) && !family.isStopped;
-    if (!isOver) return async (tree, draft) => awaitFamily(tree, draft, await tree.family(familyId));
+    const isOver = isCompensating
+      ? hasCompensatedAllChildren(family)
+      : hasRunAllChildren(family) && !family.isStopped;
+    if (!isOver)
+      return async (tree, draft) => parkUntilChildrenEnd(tree, draft, await tree.family(familyId));
 
     if (isCompensating) return { type: family.hasAbandoned ? 'abandoned' : 'done' };
-    if (plan.items !== undefined) return { type: 'done', ...(await resultOfFamily(log, family)) };
+    if (plan.items !== undefined) return { type: 'done', ...(await resultsOfAllChildren(log, family)) };
 
     const [last] = await readChildren(log, familyId, [family.total - 1]);
     return this.#addChildren(family, last);
   }
 
-  #newFamily(): Family {
+  #newFamily(): ChildSagaFamily {
     const { context, parent, plan } = this.#parts;
     return {
       id: newId(context.host),
@@ -76,7 +79,7 @@ export class ChildrenStep {
    * Children are stored in advance in small statements, without a due time. They can start only once their
    * family's row has committed, so an interrupted attempt starts none.
    */
-  async #addChildren(family: Family, last?: TransactionRecord): Promise<StepOutcome | TreeChange> {
+  async #addChildren(family: ChildSagaFamily, last?: TransactionRecord): Promise<StepOutcome | TreeChange> {
     const { context, log, parent, evaluate } = this.#parts;
     const children = await evaluate(() => this.#nextChildren(family, last));
     if (!Array.isArray(children)) return children;
@@ -92,11 +95,17 @@ export class ChildrenStep {
     return async (tree, draft) => {
       // A failover may have lost some of those statements.
       await tree.checkStored(firstIds);
-      await awaitFamily(tree, draft, { ...structuredClone(family), total: family.total + children.length });
+      await parkUntilChildrenEnd(tree, draft, {
+        ...structuredClone(family),
+        total: family.total + children.length,
+      });
     };
   }
 
-  async #nextChildren(family: Family, last: TransactionRecord | undefined): Promise<TransactionRecord[]> {
+  async #nextChildren(
+    family: ChildSagaFamily,
+    last: TransactionRecord | undefined,
+  ): Promise<TransactionRecord[]> {
     const inputs = await this.#nextInputs(family.total, last);
     if (!Array.isArray(inputs)) throw this.#refusal(`needs a list of items, not ${typeof inputs}.`);
 
@@ -127,7 +136,7 @@ export class ChildrenStep {
     const { context, parent, plan } = this.#parts;
     let input: unknown;
     try {
-      input = await storable(plan.saga.schema, given, 'Its input');
+      input = await toStorableValue(plan.saga.schema, given, 'Its input');
       refuseUnstorableText(input, 'Its input', context.database);
     } catch (error) {
       throw this.#refusal(`cannot start its child at position ${position}. ${describeError(error)}`);

@@ -3,7 +3,7 @@ import { Batcher } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionLog } from '../coordinator/log.ts';
 import type { TransactionRecord } from '../core/record.ts';
-import { advanceFamily } from './protocol.ts';
+import { advanceChildren } from './protocol.ts';
 import { rootIdOf } from './rows.ts';
 import { type ChangedRecord, SagaTree } from './tree.ts';
 
@@ -88,5 +88,5 @@ async function applyAll(tree: SagaTree, requests: readonly TreeRequest[]): Promi
     if (isOwned) await change(tree, draft);
   }
 
-  for (const family of tree.families.values()) await advanceFamily(tree, family);
+  for (const family of tree.families.values()) await advanceChildren(tree, family);
 }

@@ -1,7 +1,7 @@
 import type { TransactionLog } from '../coordinator/log.ts';
-import { type Executor, type RecordTable, withIds } from '../coordinator/table.ts';
-import type { Family } from '../core/family.ts';
-import { draftOf, type TransactionRecord, type TransactionState } from '../core/record.ts';
+import { idInListSql, type LogTableAccess, type RecordTable } from '../coordinator/table.ts';
+import type { ChildSagaFamily } from '../core/family.ts';
+import { nextVersionDraft, type TransactionRecord, type TransactionState } from '../core/record.ts';
 import { limits } from '../limits.ts';
 import { childIdOf, missingRowError, readFamily, splitIntoBatches } from './rows.ts';
 
@@ -18,16 +18,16 @@ export interface ChangedRecord {
 export class SagaTree {
   readonly nowMs: number;
   readonly records = new Map<string, ChangedRecord>();
-  readonly families = new Map<string, Family>();
+  readonly families = new Map<string, ChildSagaFamily>();
   /** Whether the root was cancelled or aborted, which its descendants may not know yet. */
   readonly isCompensating: boolean;
   readonly #log: TransactionLog;
-  readonly #tx: Executor;
+  readonly #tx: LogTableAccess;
   readonly #rootId: string;
 
   static async lock(
     log: TransactionLog,
-    tx: Executor,
+    tx: LogTableAccess,
     rootId: string,
     wallMs: () => number,
   ): Promise<SagaTree> {
@@ -39,7 +39,7 @@ export class SagaTree {
 
   private constructor(
     log: TransactionLog,
-    tx: Executor,
+    tx: LogTableAccess,
     root: { readonly id: string; readonly state: TransactionState },
     nowMs: number,
   ) {
@@ -50,18 +50,18 @@ export class SagaTree {
     this.#rootId = root.id;
   }
 
-  async family(id: string): Promise<Family> {
+  async family(id: string): Promise<ChildSagaFamily> {
     const family = this.families.get(id) ?? (await readFamily(this.#log, this.#tx, id));
     this.families.set(id, family);
     return family;
   }
 
-  async parentOf({ parentId }: Family): Promise<TransactionRecord> {
+  async parentOf({ parentId }: ChildSagaFamily): Promise<TransactionRecord> {
     const [parent] = await this.load([parentId]);
     return parent as TransactionRecord;
   }
 
-  childrenAt(family: Family, positions: readonly number[]): Promise<TransactionRecord[]> {
+  childrenAt(family: ChildSagaFamily, positions: readonly number[]): Promise<TransactionRecord[]> {
     return this.load(positions.map((position) => childIdOf(family.id, position)));
   }
 
@@ -71,9 +71,9 @@ export class SagaTree {
     const unread = ids.filter((id) => !this.records.has(id));
 
     for (const [table, own] of Map.groupBy(unread, (id) => (id === this.#rootId ? roots : children))) {
-      const condition = `${withIds(own)} ORDER BY id ${forUpdate(this.#log)}`;
+      const condition = `${idInListSql(own)} ORDER BY id ${forUpdate(this.#log)}`;
       for (const before of await table.select(this.#tx, condition, own)) {
-        this.records.set(before.id, { before, draft: draftOf(before, this.nowMs) });
+        this.records.set(before.id, { before, draft: nextVersionDraft(before, this.nowMs) });
       }
     }
 
@@ -91,7 +91,7 @@ export class SagaTree {
     const { children } = this.#log;
     const rows = await children.query(
       this.#tx,
-      `SELECT 1 FROM ${children.name} WHERE ${withIds(ids)}`,
+      `SELECT 1 FROM ${children.name} WHERE ${idInListSql(ids)}`,
       ids,
     );
     if (rows.length < ids.length) throw missingRowError('a child saga');

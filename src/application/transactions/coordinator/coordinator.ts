@@ -12,9 +12,9 @@ import type { TransactionDefinition } from '../define.ts';
 import { usageError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { refuseUnstorableText } from '../unstorable-text.ts';
-import { storable } from '../values.ts';
-import { type Change, hashKey, newId, notFound, type TransactionLog } from './log.ts';
-import { Outcomes, type WaitOptions } from './outcomes.ts';
+import { toStorableValue } from '../values.ts';
+import { hashKey, newId, notFound, type RecordChange, type TransactionLog } from './log.ts';
+import { OutcomeWaiters, type WaitOptions } from './outcomes.ts';
 import { claim, markFinalSteps, newRecord, storedNameOf } from './plan.ts';
 import { resultsOf } from './results.ts';
 import { Scheduler } from './scheduler.ts';
@@ -67,7 +67,7 @@ export class Coordinator {
   readonly #context: ServiceContext;
   readonly #definitions: ReadonlyMap<string, TransactionDefinition>;
   readonly #scheduler: Scheduler;
-  readonly #outcomes: Outcomes;
+  readonly #outcomes: OutcomeWaiters;
 
   constructor(
     context: ServiceContext,
@@ -78,7 +78,7 @@ export class Coordinator {
     this.log = log;
     this.#context = context;
     this.#definitions = definitions;
-    this.#outcomes = new Outcomes(context.host.clock, async (id) => {
+    this.#outcomes = new OutcomeWaiters(context.host.clock, async (id) => {
       if (this.#scheduler.isRunning(id)) return undefined;
 
       const record = await log.get(id);
@@ -120,7 +120,7 @@ export class Coordinator {
       signal: async (id, name, given, { tx } = {}) => {
         const storedName = storedNameOf(definition, name);
         const schema = definition.steps.find((step) => step.name === storedName)?.payload;
-        const payload = (await storable(schema, given, `The signal ${name}`)) ?? null;
+        const payload = (await toStorableValue(schema, given, `The signal ${name}`)) ?? null;
         refuseUnstorableText(payload, `The signal ${name}`, this.#context.database);
         return this.#request(await get(id, tx), tx, (draft, nowMs) => {
           const step = draft.steps.find((each) => each.name === storedName && each.kind === 'signal');
@@ -175,7 +175,7 @@ export class Coordinator {
   ): Promise<TransactionRecord> {
     const { host } = this.#context;
     const { name, schema } = definition;
-    const input = await storable(schema, given, `The input of ${name}`);
+    const input = await toStorableValue(schema, given, `The input of ${name}`);
     refuseUnstorableText(input, `The input of ${name}`, this.#context.database);
 
     const nowMs = Math.floor(host.clock.wallMs());
@@ -205,10 +205,10 @@ export class Coordinator {
   async #request(
     known: TransactionRecord,
     tx: Transaction<AnyTables> | undefined,
-    request: (...args: Parameters<Change>) => boolean,
+    request: (...args: Parameters<RecordChange>) => boolean,
   ): Promise<boolean> {
     let isAccepted = false;
-    const change: Change = (draft, nowMs) => {
+    const change: RecordChange = (draft, nowMs) => {
       markFinalSteps(draft, this.#definitions.get(draft.name));
       isAccepted = request(draft, nowMs);
     };

@@ -9,14 +9,14 @@ import {
   sql,
 } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
-import { draftOf, type TransactionRecord, type TransactionState } from '../core/record.ts';
+import { nextVersionDraft, type TransactionRecord, type TransactionState } from '../core/record.ts';
 import { limits } from '../limits.ts';
 import { childMigrations, coordinatorMigrations, tablePrefix } from '../schema.ts';
 import { isTransactionId } from '../wire.ts';
-import { type Executor, RecordTable, withIds } from './table.ts';
+import { idInListSql, type LogTableAccess, RecordTable } from './table.ts';
 
 /** Changes a draft, or throws to leave the record as it is. It may be applied again to a newer version. */
-export type Change = (draft: TransactionRecord, nowMs: number) => void;
+export type RecordChange = (draft: TransactionRecord, nowMs: number) => void;
 
 export const newId = ({ random }: Pick<Host, 'random'>): string =>
   Buffer.from(random.bytes(16)).toString('hex');
@@ -39,7 +39,7 @@ export class TransactionLog {
   readonly familiesTable: string;
   readonly #tables: readonly RecordTable[];
   readonly #database: Database<AnyTables>;
-  readonly #plain: Executor;
+  readonly #plain: LogTableAccess;
   readonly #host: Host;
 
   static async open(context: ServiceContext, hasChildren: boolean): Promise<TransactionLog> {
@@ -90,7 +90,7 @@ export class TransactionLog {
   }
 
   /** Applies `change` to the newest version, starting from `known`, and returns what it has stored. */
-  async change(known: TransactionRecord, change: Change, tx?: Queryable): Promise<TransactionRecord> {
+  async change(known: TransactionRecord, change: RecordChange, tx?: Queryable): Promise<TransactionRecord> {
     const table = this.tableOf(known);
     let record: TransactionRecord | undefined = known;
 
@@ -109,7 +109,7 @@ export class TransactionLog {
    */
   async changeAtCommit(
     known: TransactionRecord,
-    change: Change,
+    change: RecordChange,
     tx: Queryable,
   ): Promise<TransactionRecord> {
     if (this.isSqlite) return this.change(known, change, tx);
@@ -127,7 +127,7 @@ export class TransactionLog {
   }
 
   async find(ids: readonly string[], tx?: Queryable): Promise<TransactionRecord[]> {
-    return ids.length === 0 ? [] : this.#select(this.#tables, withIds(ids), ids, tx);
+    return ids.length === 0 ? [] : this.#select(this.#tables, idInListSql(ids), ids, tx);
   }
 
   async findByKey(key: string | null, tx?: Queryable): Promise<TransactionRecord | undefined> {
@@ -201,8 +201,8 @@ export class TransactionLog {
     return true;
   }
 
-  #changed(record: TransactionRecord, change: Change): TransactionRecord {
-    const draft = draftOf(record, Math.floor(this.#host.clock.wallMs()));
+  #changed(record: TransactionRecord, change: RecordChange): TransactionRecord {
+    const draft = nextVersionDraft(record, Math.floor(this.#host.clock.wallMs()));
     change(draft, draft.updatedMs);
     return draft;
   }

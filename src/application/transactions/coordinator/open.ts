@@ -13,7 +13,7 @@ import { childSagasOf } from '../children/define.ts';
 import { transactionStates } from '../core/record.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
-import { Inquiry, type InquiryResponse, parse, paths, StepResolution } from '../wire.ts';
+import { DecisionInquiry, type InquiryResponse, parse, paths, StepResolution } from '../wire.ts';
 import { Coordinator, type CoordinatorOptions, type TransactionClient } from './coordinator.ts';
 import { TransactionLog } from './log.ts';
 import { detailsOf } from './status.ts';
@@ -118,7 +118,7 @@ function endpointsOf(coordinator: Coordinator, service: string): Endpoint[] {
       throw new HoldfastError('aborted', `The transaction ${id} ${problem}.`);
     });
   const decisions = async ({ body }: EndpointRequest): Promise<InquiryResponse> => {
-    const inquiry = parse(Inquiry, body);
+    const inquiry = parse(DecisionInquiry, body);
     if (inquiry.log !== log.id) {
       const text = `This instance of ${service} has another log: all must share one database.`;
       throw new HoldfastError('failed_precondition', text);

@@ -16,7 +16,7 @@ export interface WaitOptions<Results> {
 type ReadRecord = (id: string) => Promise<TransactionRecord | undefined>;
 
 /** Lets callers wait for transactions, whichever coordinator executes them. */
-export class Outcomes {
+export class OutcomeWaiters {
   readonly #clock: Clock;
   readonly #read: ReadRecord;
   readonly #listeners = new Map<string, Set<(record: TransactionRecord) => void>>();

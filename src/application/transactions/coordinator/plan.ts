@@ -67,7 +67,7 @@ export function markFinalSteps(
 }
 
 /** Takes the lease, with a new fencing token. */
-export function claim(draft: TransactionRecord, nowMs: number, plan: Plan): void {
+export function claim(draft: TransactionRecord, nowMs: number, plan: DefinitionContext): void {
   draft.epoch += 1;
   markFinalSteps(draft, plan.definition);
 
@@ -82,13 +82,13 @@ export function claim(draft: TransactionRecord, nowMs: number, plan: Plan): void
   skipExcluded(draft, nowMs, plan);
 }
 
-export interface Plan {
+export interface DefinitionContext {
   readonly context: ServiceContext;
   readonly definition: TransactionDefinition | undefined;
 }
 
 /** Skips steps before an attempt at them is stored, so that a crash cannot make them look attempted. */
-export function skipExcluded(draft: TransactionRecord, nowMs: number, plan: Plan): void {
+export function skipExcluded(draft: TransactionRecord, nowMs: number, plan: DefinitionContext): void {
   const { definition } = plan;
   while (draft.isLeased && draft.decision === undefined && draft.parent?.request === undefined) {
     const step = currentStep(draft);
@@ -108,7 +108,11 @@ export function skipExcluded(draft: TransactionRecord, nowMs: number, plan: Plan
 }
 
 /** The context of a step's functions. */
-export async function contextOf(plan: Plan, record: TransactionRecord, step: string): Promise<StepValues> {
+export async function contextOf(
+  plan: DefinitionContext,
+  record: TransactionRecord,
+  step: string,
+): Promise<StepValues> {
   const input = await decodeOutput(plan.definition?.schema, copyOf(inputOf(record)));
   return contextWith(plan, record, step, { input, results: await resultsOf(plan.definition, record) });
 }
@@ -119,7 +123,7 @@ export interface StepValues {
 }
 
 function contextWith(
-  { context }: Plan,
+  { context }: DefinitionContext,
   { id }: TransactionRecord,
   step: string,
   { input, results }: StepValues,

@@ -3,10 +3,10 @@ import { isOutcomeUnknown } from '../../../storage/database/index.ts';
 import { pauseMsAfter, retryAfterMsOf, settlesWithin } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { ChildrenPlan } from '../children/define.ts';
-import { answerChild } from '../children/protocol.ts';
+import { handleChildRequest } from '../children/protocol.ts';
 import { ChildrenStep } from '../children/step.ts';
 import type { TreeChange, TreeWriter } from '../children/tree-writer.ts';
-import type { Phase } from '../core/participation.ts';
+import type { ParticipantPhase } from '../core/participation.ts';
 import { lease, type TransactionRecord } from '../core/record.ts';
 import {
   currentStep,
@@ -24,13 +24,13 @@ import { acknowledge, decide, uninformedParticipants, type Votes } from '../core
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
 import { deliveryFromError, errorText, outcomeOfError, usageError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { storable, storableResult } from '../values.ts';
+import { storableResult, toStorableValue } from '../values.ts';
 import { paths, post, type StepRequest, type StepResponse } from '../wire.ts';
-import type { Change, TransactionLog } from './log.ts';
+import type { RecordChange, TransactionLog } from './log.ts';
 import { contextOf, inputOf, type StepValues, skipExcluded, stepNamed } from './plan.ts';
 import { stepResultOf } from './results.ts';
 
-export interface RunParts {
+export interface TransactionRunDependencies {
   readonly context: ServiceContext;
   readonly log: TransactionLog;
   readonly trees: TreeWriter;
@@ -48,7 +48,7 @@ export class FencedError extends Error {}
 class Cancelled extends Error {}
 
 /** After another writer's change, the step runs again under a renewed lease, unless it was cancelled. */
-const resumeAfterChange: Change = (draft, nowMs) => {
+const resumeAfterChange: RecordChange = (draft, nowMs) => {
   if (isCancelling(draft)) proceed(draft, nowMs);
   else lease(draft, nowMs);
 };
@@ -62,12 +62,16 @@ const timeoutError = (timeoutMs: number): HoldfastError =>
  * expired.
  */
 export class TransactionRun {
-  readonly #parts: RunParts;
+  readonly #parts: TransactionRunDependencies;
   readonly #definition: TransactionDefinition | undefined;
   #record: TransactionRecord;
   #thrown: unknown;
 
-  constructor(parts: RunParts, definition: TransactionDefinition | undefined, record: TransactionRecord) {
+  constructor(
+    parts: TransactionRunDependencies,
+    definition: TransactionDefinition | undefined,
+    record: TransactionRecord,
+  ) {
     this.#parts = parts;
     this.#definition = definition;
     this.#record = record;
@@ -76,7 +80,8 @@ export class TransactionRun {
   async execute(): Promise<void> {
     while (this.#record.isLeased && !this.#parts.isStopped()) {
       if (this.#record.kind === 'saga') {
-        const outcome = this.#record.parent?.request === undefined ? await this.#attempt() : answerChild;
+        const outcome =
+          this.#record.parent?.request === undefined ? await this.#attempt() : handleChildRequest;
         // A change of the tree ends this run, and starts a new one for each saga that can go on.
         if (typeof outcome === 'function') return this.#parts.trees.change(this.#record, outcome);
         if (outcome !== undefined) await this.#store((draft, nowMs) => this.#settle(draft, outcome, nowMs));
@@ -270,7 +275,7 @@ export class TransactionRun {
     return errors;
   }
 
-  async #send(name: string, phase: Phase): Promise<StepResponse> {
+  async #send(name: string, phase: ParticipantPhase): Promise<StepResponse> {
     const { context, log } = this.#parts;
     const record = this.#record;
     const step = this.#stepNamed(name);
@@ -289,7 +294,7 @@ export class TransactionRun {
         step: name,
         phase,
         action: step.action ?? name,
-        input: await storable(undefined, input, `The input of ${name}`),
+        input: await toStorableValue(undefined, input, `The input of ${name}`),
         ...(record.kind === 'saga' && mayStillCommit(record) && { mayKeep: true }),
         mayRefuse: mayRefuse(record),
       };
@@ -333,11 +338,11 @@ export class TransactionRun {
     return work;
   }
 
-  async #store(change: Change): Promise<void> {
+  async #store(change: RecordChange): Promise<void> {
     this.#adopt(await this.#parts.log.change(this.#record, this.#owned(change)));
   }
 
-  #owned(change: Change): Change {
+  #owned(change: RecordChange): RecordChange {
     const { epoch, version } = this.#record;
     return (draft, nowMs) => {
       if (draft.epoch !== epoch) throw new FencedError();

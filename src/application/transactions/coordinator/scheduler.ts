@@ -10,9 +10,9 @@ import { limits } from '../limits.ts';
 import { recoveryPollOptions } from '../timing.ts';
 import { logChange } from './messages.ts';
 import { claim } from './plan.ts';
-import { FencedError, type RunParts, TransactionRun } from './run.ts';
+import { FencedError, TransactionRun, type TransactionRunDependencies } from './run.ts';
 
-export interface SchedulerOptions extends Pick<RunParts, 'context' | 'log'> {
+export interface SchedulerOptions extends Pick<TransactionRunDependencies, 'context' | 'log'> {
   readonly definitions: ReadonlyMap<string, TransactionDefinition>;
   readonly retentionMs: number;
   readonly onStuckCount: ((count: number) => void) | undefined;
@@ -35,7 +35,7 @@ const isOwnerSilent: typeof isDue = (record, nowMs) =>
 /** Claims the transactions that are due, runs them, and removes old ones. */
 export class Scheduler {
   readonly #options: SchedulerOptions;
-  readonly #parts: RunParts;
+  readonly #parts: TransactionRunDependencies;
   readonly #runs = new Map<string, Promise<void>>();
   readonly #poller: Poller;
   readonly #maintenance: Poller;

@@ -6,9 +6,9 @@ import { Batcher } from '../../background/index.ts';
 import { stateOf, type TransactionRecord } from '../core/record.ts';
 
 /** The platform's access to the database, or to an open transaction on it. */
-export type Executor = Kysely<AnyTables>;
+export type LogTableAccess = Kysely<AnyTables>;
 
-export interface NewRow {
+export interface NewRecordRow {
   readonly id: string;
   readonly key: string | null;
   readonly record: TransactionRecord;
@@ -22,7 +22,7 @@ const notNullViolation = '23502';
 export class RecordTable {
   readonly name: string;
   /** Writes outside a transaction, which share their commits. */
-  readonly inserts: Batcher<NewRow>;
+  readonly inserts: Batcher<NewRecordRow>;
   readonly updates: Batcher<TransactionRecord>;
   readonly #isSqlite: boolean;
 
@@ -37,7 +37,7 @@ export class RecordTable {
   }
 
   async select(
-    executor: Executor,
+    executor: LogTableAccess,
     condition: string,
     values: readonly unknown[],
   ): Promise<TransactionRecord[]> {
@@ -47,7 +47,7 @@ export class RecordTable {
   }
 
   /** Returns the ids of the rows whose id and key were new. */
-  insert(executor: Executor, rows: readonly NewRow[]): Promise<Set<string>> {
+  insert(executor: LogTableAccess, rows: readonly NewRecordRow[]): Promise<Set<string>> {
     const text = `INSERT INTO ${this.name} (${insertedColumns})
       VALUES ${rows.map(() => '(?,?,?,?,?,?,?,?)').join(',')} ON CONFLICT DO NOTHING RETURNING id`;
     const values = rows.flatMap(({ key, record }) => [key, record.createdMs, ...columnsOf(record)]);
@@ -55,7 +55,7 @@ export class RecordTable {
   }
 
   /** Returns the ids of the records whose previous version was stored. */
-  update(executor: Executor, records: readonly TransactionRecord[]): Promise<Set<string>> {
+  update(executor: LogTableAccess, records: readonly TransactionRecord[]): Promise<Set<string>> {
     const number = this.#isSqlite ? '?' : '?::bigint';
     const row = `(?,${number},?,${number},${number},?)`;
     const text = `WITH new (i, v, s, d, f, j) AS (VALUES ${records.map(() => row).join(',')})
@@ -68,7 +68,7 @@ export class RecordTable {
    * Like `update`, for a serializable transaction. An UPDATE would lock the index page that it reads, and so
    * conflict with unrelated sagas. An upsert takes no such lock.
    */
-  async updateWithin(tx: Executor, record: TransactionRecord): Promise<boolean> {
+  async updateWithin(tx: LogTableAccess, record: TransactionRecord): Promise<boolean> {
     const text = `${this.#upsertSql('excluded.version')} WHERE ${isNextVersion} RETURNING created`;
     const [row] = await this.query<{ created: number }>(tx, text, columnsOf(record));
 
@@ -82,7 +82,7 @@ export class RecordTable {
    * Like `updateWithin`, but it needs no result, because the statement fails if it cannot store the record.
    * Another version makes it write NULL, which `isVersionConflict` recognizes. A lost row divides by zero.
    */
-  async updateOrFail(tx: Executor, record: TransactionRecord): Promise<void> {
+  async updateOrFail(tx: LogTableAccess, record: TransactionRecord): Promise<void> {
     const version = `CASE WHEN ${isNextVersion} THEN excluded.version END`;
     await this.query(tx, `${this.#upsertSql(version)} RETURNING 1 / (created + 1)`, columnsOf(record));
   }
@@ -93,7 +93,7 @@ export class RecordTable {
   }
 
   /** Plain SQL, because building a statement of hundreds of values costs more than running it. */
-  async query<Row>(executor: Executor, text: string, values: readonly unknown[]): Promise<Row[]> {
+  async query<Row>(executor: LogTableAccess, text: string, values: readonly unknown[]): Promise<Row[]> {
     let count = 0;
     const numbered = this.#isSqlite ? text : text.replaceAll('?', () => `$${++count}`);
     const { rows } = await executor.executeQuery<Row>(CompiledQuery.raw(numbered, values as unknown[]));
@@ -107,14 +107,18 @@ export class RecordTable {
         finished = excluded.finished, data = excluded.data`;
   }
 
-  async #writtenIds(executor: Executor, text: string, values: readonly unknown[]): Promise<Set<string>> {
+  async #writtenIds(
+    executor: LogTableAccess,
+    text: string,
+    values: readonly unknown[],
+  ): Promise<Set<string>> {
     const rows = await this.query<{ id: string }>(executor, text, values);
     return new Set(rows.map(({ id }) => id));
   }
 }
 
 /** The condition for the rows with these ids. */
-export const withIds = (ids: readonly string[]): string => `id IN (${ids.map(() => '?').join(',')})`;
+export const idInListSql = (ids: readonly string[]): string => `id IN (${ids.map(() => '?').join(',')})`;
 
 function columnsOf(record: TransactionRecord): unknown[] {
   const { id, version, dueMs, finishedMs = null } = record;

@@ -5,14 +5,15 @@ import {
   cancellation,
   type Failure,
   type ParentLink,
-  park,
+  releaseLeaseUntil,
   type StepRecord,
   type TransactionRecord,
   wake,
 } from './record.ts';
 import { abort, currentStep } from './saga.ts';
 
-export const linkOf = (child: TransactionRecord): ParentLink => must(child.parent, 'the parent of a child');
+export const parentLinkOf = (child: TransactionRecord): ParentLink =>
+  must(child.parent, 'the parent of a child');
 
 function isIrreversible({ isPivot, isFinal, hasEffect, state }: StepRecord): boolean {
   // Only an operator skips a pivot, and thereby says that it has taken effect.
@@ -38,7 +39,7 @@ export function denyAbort(child: TransactionRecord, nowMs: number): void {
 
 /** Makes a child compensate its steps and report again, whether it is running or has ended. */
 export function cancelChild(child: TransactionRecord, nowMs: number): void {
-  linkOf(child).isAbortGranted = true;
+  parentLinkOf(child).isAbortGranted = true;
   child.isCancelled = true;
   delete child.finishedMs;
 
@@ -54,7 +55,7 @@ export function abortParent(parent: TransactionRecord, cause: Failure, nowMs: nu
   abort(parent, { ...cause, step: currentStep(parent)?.name });
   // The new fencing token stops a coordinator that is evaluating the children at this moment.
   parent.epoch += 1;
-  park(parent, nowMs);
+  releaseLeaseUntil(parent, nowMs);
 }
 
 /**
@@ -73,5 +74,5 @@ export function waitForChildren(parent: TransactionRecord, familyId: string): vo
     step.attempts = 1;
   }
   parent.failures = 0;
-  park(parent, null);
+  releaseLeaseUntil(parent, null);
 }

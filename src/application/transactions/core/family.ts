@@ -3,7 +3,7 @@
  * so that their progress neither rewrites nor grows the parent's record. Invariants: at most `concurrency`
  * children are active. The parent is never aborted after a child has taken an irreversible step.
  */
-export interface Family {
+export interface ChildSagaFamily {
   readonly id: string;
   readonly parentId: string;
   readonly concurrency: number;
@@ -29,19 +29,19 @@ export interface Family {
 }
 
 /** Whether the children keep their parent from being aborted or cancelled. */
-export const preventsParentAbort = (family: Family): boolean =>
+export const preventsParentAbort = (family: ChildSagaFamily): boolean =>
   family.isIrreversible || family.pivotHolders.length > 0;
 
-export const hasRunAll = (family: Family): boolean =>
+export const hasRunAllChildren = (family: ChildSagaFamily): boolean =>
   family.startedCount === family.total && family.active.length === 0;
 
-export const hasCompensatedAll = (family: Family): boolean =>
+export const hasCompensatedAllChildren = (family: ChildSagaFamily): boolean =>
   family.compensatedFrom === 0 && family.active.length === 0;
 
-const hasRoom = (family: Family): boolean => family.active.length < family.concurrency;
+const hasRoom = (family: ChildSagaFamily): boolean => family.active.length < family.concurrency;
 
 /** Makes as many new children active as there is room for, and returns their positions. */
-export function takeChildrenToStart(family: Family): number[] {
+export function takeChildrenToStart(family: ChildSagaFamily): number[] {
   const activeCount = family.active.length;
 
   while (!family.isStopped && family.startedCount < family.total && hasRoom(family)) {
@@ -52,7 +52,7 @@ export function takeChildrenToStart(family: Family): number[] {
 }
 
 /** Makes children that have ended active again, the last first, and returns their positions. */
-export function takeChildrenToCompensate(family: Family): number[] {
+export function takeChildrenToCompensate(family: ChildSagaFamily): number[] {
   const activeCount = family.active.length;
 
   while (family.compensatedFrom !== undefined && family.compensatedFrom > 0 && hasRoom(family)) {
@@ -63,18 +63,18 @@ export function takeChildrenToCompensate(family: Family): number[] {
   return family.active.slice(activeCount);
 }
 
-export function recordEnd(family: Family, position: number, hasCommitted: boolean): void {
+export function recordChildEnd(family: ChildSagaFamily, position: number, hasCommitted: boolean): void {
   family.active = family.active.filter((each) => each !== position);
   if (family.compensatedFrom !== undefined) return;
 
   if (hasCommitted) {
     family.committedCount += 1;
   } else if (family.collectsFailures && !family.isStopped) {
-    recordFailure(family, position);
+    recordChildFailure(family, position);
   }
 }
 
-export function recordFailure(family: Family, position: number): void {
+export function recordChildFailure(family: ChildSagaFamily, position: number): void {
   family.failedCount += 1;
   family.firstFailedPosition ??= position;
 }

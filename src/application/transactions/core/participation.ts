@@ -2,7 +2,7 @@
  * What a participant does with a request, given its record of the same transaction and step. The new state is
  * stored in the same database transaction as the effect, so requests may be repeated and reordered at will.
  */
-export type Phase = 'run' | 'compensate' | 'prepare' | 'commit' | 'abort';
+export type ParticipantPhase = 'run' | 'compensate' | 'prepare' | 'commit' | 'abort';
 
 export type ParticipationState = 'done' | 'refused' | 'compensated' | 'prepared' | 'committed' | 'aborted';
 
@@ -21,7 +21,10 @@ const apply = (state: ParticipationState): ParticipantAction => ({ type: 'apply'
 const repeat: ParticipantAction = { type: 'repeat' };
 const late: ParticipantAction = { type: 'late' };
 
-const reactions: Record<Phase, Partial<Record<ParticipationState | 'none', ParticipantAction>>> = {
+const reactions: Record<
+  ParticipantPhase,
+  Partial<Record<ParticipationState | 'none', ParticipantAction>>
+> = {
   run: { none: apply('done'), done: repeat, refused: repeat, compensated: late },
   compensate: {
     none: { type: 'bar', state: 'compensated' },
@@ -40,6 +43,6 @@ const reactions: Record<Phase, Partial<Record<ParticipationState | 'none', Parti
 };
 
 export const participantActionFor = (
-  phase: Phase,
+  phase: ParticipantPhase,
   state: ParticipationState | undefined,
 ): ParticipantAction => reactions[phase][state ?? 'none'] ?? { type: 'conflict' };

@@ -148,7 +148,7 @@ export function stateOf(record: TransactionRecord): TransactionState {
 }
 
 /** Returns a copy of the record that becomes its next version. */
-export const draftOf = (record: TransactionRecord, nowMs: number): TransactionRecord => ({
+export const nextVersionDraft = (record: TransactionRecord, nowMs: number): TransactionRecord => ({
   ...record,
   version: record.version + 1,
   updatedMs: nowMs,
@@ -162,7 +162,7 @@ export function lease(record: TransactionRecord, nowMs: number): void {
 }
 
 /** Gives the lease up. The transaction then takes no memory until it is due. */
-export function park(record: TransactionRecord, dueMs: number | null): void {
+export function releaseLeaseUntil(record: TransactionRecord, dueMs: number | null): void {
   record.isLeased = false;
   record.dueMs = dueMs;
 }
@@ -170,11 +170,14 @@ export function park(record: TransactionRecord, dueMs: number | null): void {
 export function backOff(record: TransactionRecord, nowMs: number): void {
   const { failures } = record;
   const delayMs = Math.min(limits.backoffMsMin * 2 ** (failures - 1), limits.backoffMsMax);
-  park(record, nowMs + (failures >= limits.stuckAfterFailures ? limits.stuckRetryMs : delayMs));
+  releaseLeaseUntil(
+    record,
+    nowMs + (failures >= limits.stuckAfterFailures ? limits.stuckRetryMs : delayMs),
+  );
 }
 
 export function finish(record: TransactionRecord, nowMs: number): void {
-  park(record, null);
+  releaseLeaseUntil(record, null);
   record.failures = 0;
   record.finishedMs = nowMs;
 }

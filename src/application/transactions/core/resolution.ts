@@ -1,5 +1,5 @@
 /** How an operator resolves a saga that cannot end by itself. Each resolution is recorded in the saga. */
-import { mayCancel, park, type Resolution, type TransactionRecord } from './record.ts';
+import { mayCancel, type Resolution, releaseLeaseUntil, type TransactionRecord } from './record.ts';
 import { abandon, abort, currentStep, mayHaveIrreversibleEffect } from './saga.ts';
 
 /** Whether the saga has a failing step or compensation that a cancellation would not end. */
@@ -41,6 +41,6 @@ export function resolve(record: TransactionRecord, resolution: Resolution): stri
   record.resolutions = [...(record.resolutions ?? []), resolution];
   // This fences the owner of an attempt in flight.
   record.epoch += 1;
-  park(record, resolution.atMs);
+  releaseLeaseUntil(record, resolution.atMs);
   return undefined;
 }

@@ -14,7 +14,7 @@ import {
   isPastPivot,
   lease,
   type ParentLink,
-  park,
+  releaseLeaseUntil,
   type StepRecord,
   type TransactionRecord,
   wake,
@@ -101,14 +101,14 @@ function holdBack(record: TransactionRecord, nowMs: number, ownMax: number | und
   if (interruptions < limits.interruptionsMax && !hasUsedAllAttempts) {
     // The sagas that shared the process resume at different times, so that they do not crash together again.
     const jitterMs = Number.parseInt(record.id.slice(0, 6), 16) % limits.backoffMsMax;
-    park(record, nowMs + jitterMs);
+    releaseLeaseUntil(record, nowMs + jitterMs);
   } else if (isLimited && mayGiveUp(record, step)) {
     giveUp(record, step);
     proceed(record, nowMs);
   } else {
     step.error = `The coordinator stopped during ${interruptions} attempts in a row: fix that, then retry.`;
     record.failures = Math.max(record.failures, limits.stuckAfterFailures);
-    park(record, null);
+    releaseLeaseUntil(record, null);
   }
 }
 
@@ -163,7 +163,7 @@ export function settle(
   const hasFailed = record.failures > failuresBefore;
   if (!hasFailed || isCancelling(record)) proceed(record, nowMs);
   else if (pauseMs === undefined) backOff(record, nowMs);
-  else park(record, nowMs + pauseMs);
+  else releaseLeaseUntil(record, nowMs + pauseMs);
 }
 
 function settleRefusal(
@@ -231,7 +231,7 @@ export function proceed(record: TransactionRecord, nowMs: number): void {
   } else {
     step.state = 'waiting';
     record.failures = 0;
-    park(record, step.untilMs);
+    releaseLeaseUntil(record, step.untilMs);
   }
 }
 
@@ -271,7 +271,7 @@ export function withdrawAttempt(record: TransactionRecord, nowMs: number): void 
     step.attempts -= 1;
     step.state = 'pending';
   }
-  park(record, nowMs);
+  releaseLeaseUntil(record, nowMs);
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import type { Json } from '../../../foundation/schema/index.ts';
 import type { AnyTables, Transaction } from '../../../storage/database/index.ts';
-import type { Phase } from '../core/participation.ts';
+import type { ParticipantPhase } from '../core/participation.ts';
 
 /** The input is stored as JSON. The first branch lets `Input` be inferred from a handler's annotation. */
 type Stored<Input> = [Input] extends [Json<Input>] ? Input : Json<Input>;
@@ -38,5 +38,7 @@ export interface Action<Input = unknown, Tables = AnyTables> {
    * For effects outside the database, such as invalidating a cache. It runs at least once after `run`,
    * `compensate` or `commit` is durable, and before the locks are released.
    */
-  after?(context: Omit<ActionContext<Stored<Input>, Tables>, 'tx'> & { readonly phase: Phase }): unknown;
+  after?(
+    context: Omit<ActionContext<Stored<Input>, Tables>, 'tx'> & { readonly phase: ParticipantPhase },
+  ): unknown;
 }

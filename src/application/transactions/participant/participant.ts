@@ -11,7 +11,7 @@ import { type ParticipationState, participantActionFor } from '../core/participa
 import type { Failure, Resolution } from '../core/record.ts';
 import { errorText, refusalFromError, usageError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { type StoredResult, storable, storableResult } from '../values.ts';
+import { type StoredResult, storableResult, toStorableValue } from '../values.ts';
 import {
   type HeldLocks,
   type InquiryResponse,
@@ -273,7 +273,7 @@ export class Participant {
       return known as Participation;
     }
 
-    const input = known ? known.input : await storable(action.input, request.input, 'The input');
+    const input = known ? known.input : await toStorableValue(action.input, request.input, 'The input');
     const keys = action.keys?.(input) ?? [];
     if (phase !== 'commit' && phase !== 'abort') await this.#locks.check(tx, keys);
     if (phase === 'prepare') await this.#locks.acquire(tx, keys, request);

@@ -10,7 +10,7 @@ import { serveTransactionRoutes, type TransactionRoute } from '../../../applicat
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import { currentContext } from '../../../network/calls/index.ts';
 import { coordinatorName } from '../config/index.ts';
-import { type CoordinatorSetting, type Routing, routingHeader } from './wire.ts';
+import { type CoordinatorSetting, routingHeader, type TransactionRouting } from './wire.ts';
 
 /** `main.ts` imports the routes, so that in a simulation each gateway has its own copy of them. */
 type ImportModule = (url: string) => Promise<{ readonly default?: TransactionRoute }>;
@@ -22,7 +22,7 @@ export function coordinatorService(
   importModule: ImportModule,
 ): ServiceDefinition {
   const isSecret = keyCheck(secret);
-  const routingOf = ({ headers }: FastifyRequest): Routing | undefined => {
+  const routingOf = ({ headers }: FastifyRequest): TransactionRouting | undefined => {
     const [given, json = ''] = String(headers[routingHeader]).split(' ');
     return isSecret({ [keyHeader]: given })
       ? JSON.parse(Buffer.from(json, 'base64url').toString())
@@ -46,7 +46,7 @@ export function coordinatorService(
           .code(status)
           .send(style === 'detail' ? { detail: message } : { error: { code, message, requestId } });
       });
-      const routedOf = (request: FastifyRequest): Routing => {
+      const routedOf = (request: FastifyRequest): TransactionRouting => {
         const routing = routingOf(request);
         if (routing !== undefined) return routing;
         throw new HoldfastError('permission_denied', 'Transactions are started through the gateway.');

@@ -6,7 +6,12 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { type Calls, type DiscoveryView, instanceAt, type Upstream } from '../../../network/calls/index.ts';
 import { coordinatorName } from '../config/index.ts';
 import { limits } from '../limits.ts';
-import { type CoordinatorReport, type CoordinatorSetting, type Routing, routingHeader } from './wire.ts';
+import {
+  type CoordinatorReport,
+  type CoordinatorSetting,
+  routingHeader,
+  type TransactionRouting,
+} from './wire.ts';
 
 type Context = Pick<ServiceContext, 'callsBy' | 'env' | 'host' | 'log' | 'meter' | 'requireKey'>;
 
@@ -85,7 +90,7 @@ export class CoordinatorThread {
     }
   }
 
-  headerLine(routing: Routing): string {
+  headerLine(routing: TransactionRouting): string {
     const encoded = Buffer.from(JSON.stringify(routing)).toString('base64url');
     return `${routingHeader}: ${this.#secret} ${encoded}\r\n`;
   }

@@ -1,9 +1,9 @@
 import type { RoutedRequest } from '../../../application/transactions/index.ts';
 
-/** The gateway sets this header to its secret, a space, and a `Routing` as base64url JSON. */
+/** The gateway sets this header to its secret, a space, and a `TransactionRouting` as base64url JSON. */
 export const routingHeader = 'x-holdfast-transaction';
 
-export interface Routing extends RoutedRequest {
+export interface TransactionRouting extends RoutedRequest {
   readonly errors: 'envelope' | 'detail';
 }
 

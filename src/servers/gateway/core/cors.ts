@@ -1,7 +1,7 @@
 import type { Cors, Route } from '../../../operations/topology/index.ts';
 
 /** The headers that let pages of other origins use a route (Fetch standard, 3.2). */
-export type Fields = readonly (readonly [name: string, value: string])[];
+export type HeaderFields = readonly (readonly [name: string, value: string])[];
 
 /** What a page may send where the route lists no headers: those that the platform itself reads. */
 const usualHeaders = ['authorization', 'idempotency-key', 'last-event-id', 'traceparent', 'tracestate'];
@@ -21,7 +21,7 @@ export function withRouteHeaders(
 }
 
 /** The CORS headers for every response of the route, including errors. `origin` is the request's Origin. */
-export function corsFields(cors: Cors, origin: string | undefined): Fields {
+export function corsFields(cors: Cors, origin: string | undefined): HeaderFields {
   const { exposedHeaders = [] } = cors;
   const exposed =
     exposedHeaders.length === 0
@@ -39,7 +39,7 @@ export function preflightFields(
   cors: Cors,
   origin: string | undefined,
   methods: readonly string[],
-): Fields {
+): HeaderFields {
   const allowed = allowedOrigin(cors, origin);
   if (allowed.length === 0) return varying(cors);
   const { headers = usualHeaders, maxAgeS = 600 } = cors;
@@ -54,7 +54,7 @@ export function preflightFields(
   ];
 }
 
-function allowedOrigin({ origins, credentials = false }: Cors, origin: string | undefined): Fields {
+function allowedOrigin({ origins, credentials = false }: Cors, origin: string | undefined): HeaderFields {
   if (origin === undefined) return [];
   const isAny = origins.includes('*');
   if (!isAny && !origins.includes(origin)) return [];
@@ -63,4 +63,4 @@ function allowedOrigin({ origins, credentials = false }: Cors, origin: string | 
 }
 
 /** A cache must not give one origin the response for another. */
-const varying = ({ origins }: Cors): Fields => (origins.includes('*') ? [] : [['vary', 'origin']]);
+const varying = ({ origins }: Cors): HeaderFields => (origins.includes('*') ? [] : [['vary', 'origin']]);

@@ -12,7 +12,7 @@ import type { ConnectionListener, InstanceConnection, ResponseSource } from './c
 import { attemptFailure } from './failure.ts';
 import { LinkedRequest, type LinkResponseListener } from './linked-request.ts';
 import type { ConnectionPool } from './pool.ts';
-import { retryAfterMsOf, verdictOf } from './verdict.ts';
+import { healthVerdictOfStatus, retryAfterMsOf } from './verdict.ts';
 
 /** The maximum number of resends after an idle connection closed while the request was in transit. */
 const resendsMax = 8;
@@ -135,7 +135,7 @@ export class ForwardedAttempt implements Sending, ConnectionListener, LinkRespon
       return false;
     }
 
-    const verdict = verdictOf(status);
+    const verdict = healthVerdictOfStatus(status);
     const isWhole = connection.bodyEnd.hasCome;
     if (verdict === 'ok') {
       this.#isPassing = true;
@@ -252,7 +252,7 @@ export class ForwardedAttempt implements Sending, ConnectionListener, LinkRespon
 }
 
 /** Returns the error for a request that cannot be resent, because part of its body was not kept. */
-export function notRepeatable(): HoldfastError {
+export function notRepeatableError(): HoldfastError {
   const text = 'The request cannot be sent again: its body is too large to keep.';
   return new HoldfastError('unavailable', text, { retryable: false });
 }

@@ -13,7 +13,7 @@ import { fieldNames } from './headers.ts';
 /**
  * Finds where a body ends in the bytes of its connection; the bytes themselves are passed on as they came.
  */
-export class BodyEnd {
+export class BodyEndDetector {
   /** The remaining bytes, `chunked` or `untilClose`. It is 0 once the body has ended. */
   #left = 0;
   #chunks: ChunkReader | undefined;

@@ -7,7 +7,7 @@ import {
   RequestReader,
   refused,
 } from '../../../network/http1/index.ts';
-import { BodyEnd } from './body-end.ts';
+import { BodyEndDetector } from './body-end.ts';
 import { fieldNames } from './headers.ts';
 import { type GatewayResponse, serializeResponse } from './own-response.ts';
 import { ClientSpeedCheck } from './pace.ts';
@@ -46,7 +46,7 @@ export class ClientConnection {
   readonly writer: ResponseWriter = new ResponseWriter(this);
   readonly address: string;
   readonly #owner: ClientConnections;
-  readonly #bodyEnd = new BodyEnd();
+  readonly #bodyEnd = new BodyEndDetector();
   #forwarding: ClientListener | undefined;
   /** The tunnel, once the connection has been upgraded. */
   tunnel: Tunnel | undefined;

@@ -10,7 +10,7 @@ import {
   untilClose,
 } from '../../../network/http1/index.ts';
 import { limits } from '../limits.ts';
-import { BodyEnd } from './body-end.ts';
+import { BodyEndDetector } from './body-end.ts';
 import { fieldNames } from './headers.ts';
 
 /** Where a response comes from: a connection, or a stream of a link. */
@@ -19,7 +19,7 @@ export interface ResponseSource {
   /** The instance's `host:port`. */
   readonly authority: string;
   readonly reader: ResponseReader;
-  readonly bodyEnd: BodyEnd;
+  readonly bodyEnd: BodyEndDetector;
   /** The number of responses that it has carried. */
   readonly served: number;
   /** A byte of the current response has arrived. */
@@ -64,7 +64,7 @@ export class InstanceConnection implements ResponseSource {
   readonly socket: Socket;
   readonly authority: string;
   readonly reader: ResponseReader = new ResponseReader(fieldNames, http1Limits);
-  readonly bodyEnd: BodyEnd = new BodyEnd();
+  readonly bodyEnd: BodyEndDetector = new BodyEndDetector();
   served = 0;
   hasResponseBegun = false;
   /** Whether the current request has been fully written. */

@@ -11,17 +11,17 @@ import {
   type TraceContext,
   type Upstream,
 } from '../../../network/calls/index.ts';
-import { type Translation, translateHeaders } from '../core/public-addresses.ts';
+import { type AddressTranslation, translateHeaders } from '../core/public-addresses.ts';
 import { limits } from '../limits.ts';
-import { type AttemptOwner, ForwardedAttempt, notRepeatable } from './attempt.ts';
+import { type AttemptOwner, ForwardedAttempt, notRepeatableError } from './attempt.ts';
 import type { ClientConnection, ClientListener } from './client.ts';
 import type { InstanceConnection, ResponseSource } from './connection.ts';
-import { droppedWithFraming } from './headers.ts';
+import { responseHeadersDroppedWhenReframed } from './headers.ts';
 import type { ConnectionPool } from './pool.ts';
 import { Tunnel } from './tunnel.ts';
 
 /** The request as it is sent to any instance. */
-export interface ForwardedRequest extends Translation {
+export interface ForwardedRequest extends AddressTranslation {
   readonly method: string;
   /** The forwarded header lines, with their line ends. */
   readonly lines: string;
@@ -50,16 +50,16 @@ export interface ForwardingObserver {
   /** The response is an event stream and has begun. It lasts as long as the client listens. */
   eventsBegin(): void;
   /** No attempt got a response, so the gateway must send its own. */
-  failed(forwarding: Forwarding, error: HoldfastError): void;
+  failed(forwarding: RequestForwarder, error: HoldfastError): void;
   /** Called exactly once when forwarding ends, whatever the outcome. A tunnel continues afterwards. */
-  ended(forwarding: Forwarding): void;
+  ended(forwarding: RequestForwarder): void;
 }
 
 /**
  * Forwards one request, from its head to the last byte of its response. Bytes are streamed with backpressure.
  * Invariant: the client gets one response, either complete or cut off where it broke.
  */
-export class Forwarding extends Exchange<ForwardedAttempt> implements AttemptOwner, ClientListener {
+export class RequestForwarder extends Exchange<ForwardedAttempt> implements AttemptOwner, ClientListener {
   readonly pool: ConnectionPool;
   readonly calls: Calls;
   readonly client: ClientConnection;
@@ -91,7 +91,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> implements AttemptOwn
   constructor(
     client: ClientConnection,
     request: ForwardedRequest,
-    { pool, calls }: Pick<Forwarding, 'pool' | 'calls'>,
+    { pool, calls }: Pick<RequestForwarder, 'pool' | 'calls'>,
     observer: ForwardingObserver,
   ) {
     super();
@@ -122,7 +122,7 @@ export class Forwarding extends Exchange<ForwardedAttempt> implements AttemptOwn
   // Callbacks from the call core.
 
   override send(target: Target): ForwardedAttempt {
-    if (this.#hasLostBody) throw notRepeatable();
+    if (this.#hasLostBody) throw notRepeatableError();
     this.instance = target.instance;
     this.#observer.attemptBegins(target.instance);
     const attempt = new ForwardedAttempt(this, target);
@@ -258,7 +258,11 @@ export class Forwarding extends Exchange<ForwardedAttempt> implements AttemptOwn
     const protocol = this.request.upgrade ?? '';
     const line = head.text.slice(0, head.lineLength + 2);
     const upgrade = `connection: upgrade\r\nupgrade: ${protocol}\r\n`;
-    const lines = translateHeaders(head.linesWithout(droppedWithFraming), this.request, authority);
+    const lines = translateHeaders(
+      head.linesWithout(responseHeadersDroppedWhenReframed),
+      this.request,
+      authority,
+    );
     this.client.socket.write(`${line}${lines}${upgrade}\r\n`, 'latin1');
     const isWebSocket = protocol === 'websocket';
     this.client.becomes(

@@ -56,7 +56,10 @@ const notForwarded = [
 export const droppedFromRequests: Uint8Array = marked(notForwarded);
 
 /** The same, for a request whose token is replaced by the signed identity. */
-export const droppedWithToken: Uint8Array = marked([...notForwarded, gatewayField.authorization]);
+export const requestHeadersDroppedWithToken: Uint8Array = marked([
+  ...notForwarded,
+  gatewayField.authorization,
+]);
 
 /** Response headers that are not forwarded. */
 export const droppedFromResponses: Uint8Array = marked([
@@ -67,7 +70,7 @@ export const droppedFromResponses: Uint8Array = marked([
 ]);
 
 /** The same for a response whose body is reframed. */
-export const droppedWithFraming: Uint8Array = marked([
+export const responseHeadersDroppedWhenReframed: Uint8Array = marked([
   field.connection,
   field.upgrade,
   field.hop,

@@ -2,7 +2,7 @@ import { authorityOf } from '../../../foundation/std/index.ts';
 import type { Calls, Instance } from '../../../network/calls/index.ts';
 import { limits as http1Limits, incomplete, ResponseReader } from '../../../network/http1/index.ts';
 import type { LinkStream, StreamHandlers } from '../../../network/link/index.ts';
-import { BodyEnd } from './body-end.ts';
+import { BodyEndDetector } from './body-end.ts';
 import { MalformedResponse, type ResponseListener, type ResponseSource } from './connection.ts';
 import { fieldNames } from './headers.ts';
 
@@ -17,7 +17,7 @@ export interface LinkResponseListener extends ResponseListener {
 /** One request on a stream of the instance's link. Invariant: `ended`, `broken` or `refused` comes last. */
 export class LinkedRequest implements ResponseSource, StreamHandlers {
   readonly reader: ResponseReader = reader;
-  readonly bodyEnd: BodyEnd = new BodyEnd();
+  readonly bodyEnd: BodyEndDetector = new BodyEndDetector();
   readonly authority: string;
   /** Backpressure works by not granting the stream further flow-control credit. */
   readonly socket: ResponseSource['socket'] = this;

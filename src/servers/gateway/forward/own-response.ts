@@ -1,4 +1,4 @@
-import type { Fields } from '../core/cors.ts';
+import type { HeaderFields } from '../core/cors.ts';
 
 // An import would also load Node's own WebSocket and fetch client.
 const { STATUS_CODES } = process.getBuiltinModule('node:http');
@@ -12,7 +12,7 @@ export interface GatewayResponse {
   readonly lines?: string | undefined;
 }
 
-export const formatHeaderLines = (fields: Fields): string =>
+export const formatHeaderLines = (fields: HeaderFields): string =>
   fields.map(([name, value]) => `${name}: ${value}\r\n`).join('');
 
 /** Serialises the whole response, except for a binary body. */

@@ -3,7 +3,7 @@ import { writeBatched } from '../../../application/service/index.ts';
 import type { ResponseReader } from '../../../network/http1/index.ts';
 import { ChunkReader, chunked, limits as http1Limits, untilClose } from '../../../network/http1/index.ts';
 import { limits } from '../limits.ts';
-import { droppedFromResponses, droppedWithFraming, fieldNames } from './headers.ts';
+import { droppedFromResponses, fieldNames, responseHeadersDroppedWhenReframed } from './headers.ts';
 
 /** The part of a client's connection that responses are written to. */
 interface ResponseRecipient {
@@ -42,7 +42,9 @@ export class ResponseWriter {
     const line = head.text.slice('HTTP/1.x'.length, head.lineLength + 2);
     // Framing headers are stripped from a 204, or a client might wait for a body (RFC 9112, 6.1).
     const isFramed = !isUnchunked && status !== 204;
-    const lines = translate(head.linesWithout(isFramed ? droppedFromResponses : droppedWithFraming));
+    const lines = translate(
+      head.linesWithout(isFramed ? droppedFromResponses : responseHeadersDroppedWhenReframed),
+    );
     const framing = this.#addsChunking ? 'transfer-encoding: chunked\r\n' : '';
     const connection = this.#client.connectionLine(bodyLength >= 0 || !isHttp10);
     return `HTTP/1.1${line}${lines}${ownLines}${framing}${connection}\r\n`;
@@ -82,7 +84,10 @@ export class ResponseWriter {
   interim({ head }: ResponseReader): void {
     if (this.#client.reader.isHttp10) return;
     const line = head.text.slice(0, head.lineLength + 2);
-    this.#client.socket.write(`${line}${head.linesWithout(droppedWithFraming)}\r\n`, 'latin1');
+    this.#client.socket.write(
+      `${line}${head.linesWithout(responseHeadersDroppedWhenReframed)}\r\n`,
+      'latin1',
+    );
   }
 
   #write(bytes: Buffer): boolean {

@@ -3,7 +3,7 @@ import type { HeadReader } from '../../../network/http1/index.ts';
 import { gatewayField } from './headers.ts';
 
 /** Maps a status to a verdict on the instance's health. A status below 500 is not a failure. */
-export function verdictOf(status: number): Verdict {
+export function healthVerdictOfStatus(status: number): Verdict {
   if (status < 500 || status === 501 || status === 505) return 'ok';
   return status === 503 ? 'overloaded' : 'failed';
 }

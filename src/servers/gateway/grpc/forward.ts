@@ -8,10 +8,10 @@ import { type ActiveConfig, leadsToService } from '../active-config.ts';
 import { admit } from '../admission.ts';
 import type { RouteRules } from '../config/index.ts';
 import { hashKey } from '../core/client.ts';
-import { droppedFromRequests, droppedWithToken } from '../forward/headers.ts';
-import { originFrom } from '../forwarded.ts';
+import { droppedFromRequests, requestHeadersDroppedWithToken } from '../forward/headers.ts';
+import { clientOriginFromHeaders } from '../forwarded.ts';
 import { badCredentials, noCredentials, type Refusal } from '../refusals.ts';
-import { type AuthenticatedUser, dropsToken, parseBearerToken } from '../users.ts';
+import { type AuthenticatedUser, parseBearerToken, shouldDropBearerToken } from '../users.ts';
 import { ForwardedCall } from './forwarded-call.ts';
 import { requestFields } from './headers.ts';
 
@@ -75,13 +75,18 @@ function passOn(
     ? (name: string) => [headers[name] ?? []].flat()
     : undefined;
   const isSecure = isHttpsClient(stream.session?.socket ?? {});
-  const origin = originFrom(address, headers[':authority'] ?? headers.host, isSecure, forwardedValues);
+  const origin = clientOriginFromHeaders(
+    address,
+    headers[':authority'] ?? headers.host,
+    isSecure,
+    forwardedValues,
+  );
   const who = { address: addressKey(origin.address), user: user?.identity.user };
   const known = { valueOf: (name: string) => [headers[name]].flat()[0] };
   const admitted = admit(activeConfig, route, who, known);
   if (typeof admitted !== 'string') throw errorOf(admitted);
   const context = must(currentContext(), 'the context of a call');
-  const dropped = dropsToken(route, user) ? droppedWithToken : droppedFromRequests;
+  const dropped = shouldDropBearerToken(route, user) ? requestHeadersDroppedWithToken : droppedFromRequests;
   const fields = requestFields(headers, client.rawHeaders, dropped);
   for (const line of origin.lines.trimEnd().split('\r\n')) fields.push(...line.split(/: (.*)/s, 2));
   if (user !== undefined) fields.push(identityHeader, user.pass);

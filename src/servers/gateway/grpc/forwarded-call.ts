@@ -16,10 +16,10 @@ import {
   type Upstream,
 } from '../../../network/calls/index.ts';
 import { type ClientCall, formatTimeout, type ServerCall, uncut } from '../../../network/grpc/index.ts';
-import { notRepeatable } from '../forward/attempt.ts';
+import { notRepeatableError } from '../forward/attempt.ts';
 import { limits } from '../limits.ts';
 import { responseHeaders } from './headers.ts';
-import { MessageSizes } from './message-sizes.ts';
+import { MessageSizeChecker } from './message-sizes.ts';
 
 export interface ForwardedCallOptions {
   readonly context: CallContext;
@@ -50,7 +50,7 @@ export interface ForwardedCallOptions {
 export class ForwardedCall extends Exchange {
   readonly #client: ServerCall;
   readonly #options: ForwardedCallOptions;
-  readonly #sizes: MessageSizes;
+  readonly #sizes: MessageSizeChecker;
   #cancel = (): void => {};
   #attempt: ClientCall | undefined;
   #kept: Buffer[] = [];
@@ -62,7 +62,7 @@ export class ForwardedCall extends Exchange {
     super();
     this.#client = client;
     this.#options = options;
-    this.#sizes = new MessageSizes(options.messageBytesMax);
+    this.#sizes = new MessageSizeChecker(options.messageBytesMax);
     const { stream } = client;
     // The stream is not read until an attempt can receive its bytes.
     stream.pause();
@@ -97,7 +97,7 @@ export class ForwardedCall extends Exchange {
   }
 
   override send(target: Target): Sending {
-    if (this.#keptBytes > limits.repeatedBodyBytesMax) throw notRepeatable();
+    if (this.#keptBytes > limits.repeatedBodyBytesMax) throw notRepeatableError();
     const { connections, path, attemptBegins } = this.#options;
     const { stream } = this.#client;
     attemptBegins(target.instance);

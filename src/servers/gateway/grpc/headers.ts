@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http2';
 import { previousAttemptsHeader } from '../../../network/calls/index.ts';
-import { droppedWithFraming, fieldNames } from '../forward/headers.ts';
+import { fieldNames, responseHeadersDroppedWhenReframed } from '../forward/headers.ts';
 
 /** Headers that the gateway rewrites for each hop and attempt, besides those it always drops. */
 const writtenAnew = new Set(['content-length', 'grpc-timeout', previousAttemptsHeader]);
@@ -26,7 +26,8 @@ export function responseHeaders(
 ): OutgoingHttpHeaders {
   const fields: OutgoingHttpHeaders = {};
   for (const [name, value] of Object.entries(headers)) {
-    if (value !== undefined && !isDropped(name, droppedWithFraming)) fields[name] = apart(name, value, raw);
+    if (value !== undefined && !isDropped(name, responseHeadersDroppedWhenReframed))
+      fields[name] = apart(name, value, raw);
   }
   return fields;
 }

@@ -4,7 +4,7 @@ import { FrameBoundaryTracker, readBigEndian } from '../forward/frames.ts';
 const prefixBytes = 5;
 
 /** Detects an oversized gRPC message in a byte stream that is forwarded unchanged. */
-export class MessageSizes {
+export class MessageSizeChecker {
   readonly #bytesMax: number;
   readonly #messages: FrameBoundaryTracker;
   #longest = 0;

@@ -16,7 +16,7 @@ export interface CrossWorkerState {
   readonly metrics: string;
 }
 
-export async function createSharing(workers: number, random: Random): Promise<CrossWorkerState> {
+export async function createCrossWorkerState(workers: number, random: Random): Promise<CrossWorkerState> {
   return {
     workers,
     rates: RateTable.memoryFor(limits.rateClientsMax, [random.u32(), random.u32()]),

@@ -7,7 +7,7 @@ import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { addCleanup, instance, registryOf } from '../testing/stage.ts';
 import { readPortSharing } from './port-sharing.ts';
-import { createSharing } from './sharing.ts';
+import { createCrossWorkerState } from './sharing.ts';
 import { Workers } from './workers.ts';
 
 /** Starts a gateway process with three workers in front of one service. */
@@ -141,7 +141,7 @@ describe('gateway workers', { timeout: 60_000 }, () => {
       clock: host.clock,
       log,
       port,
-      sharing: await createSharing(2, host.random),
+      sharing: await createCrossWorkerState(2, host.random),
     });
     addCleanup(() => workers.destroy());
     await expect.poll(() => lines.join('')).toMatch(/worker failed.*already in use/);

@@ -2,7 +2,7 @@ import { type Kysely, sql } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Engine } from '../engine.ts';
 import { floatMarker } from '../values/catalog.ts';
-import { type AnyTables, type Step, titleOf } from './list.ts';
+import { type AnyTables, type MigrationStep, titleOf } from './list.ts';
 
 type Db = Kysely<AnyTables>;
 
@@ -13,7 +13,7 @@ interface Applied {
 }
 
 /** What a database records about the migrations of one owner. */
-export interface History {
+export interface MigrationHistory {
   /** From `schema_versions`, which every release reads and writes. */
   readonly version: number;
   /** From `holdfast_migrations`. It lacks the migrations that a release without checksums has applied. */
@@ -39,7 +39,11 @@ async function historyTables(db: Db, system: Engine['system']): Promise<readonly
   return ((await select.execute(db)).rows as { name: string }[]).map(({ name }) => name);
 }
 
-export async function readHistory(db: Db, system: Engine['system'], owner: string): Promise<History> {
+export async function readHistory(
+  db: Db,
+  system: Engine['system'],
+  owner: string,
+): Promise<MigrationHistory> {
   const tables = await historyTables(db, system);
   const versions = tables.includes('schema_versions')
     ? await db.selectFrom('schema_versions').selectAll().execute()
@@ -55,7 +59,11 @@ export async function readHistory(db: Db, system: Engine['system'], owner: strin
 const byVersion = (a: Applied, b: Applied): number => a.version - b.version;
 
 /** Throws `failed_precondition` if a program with these migrations must not use the database. */
-export function checkHistory(owner: string, { version, applied }: History, steps: readonly Step[]): void {
+export function checkHistory(
+  owner: string,
+  { version, applied }: MigrationHistory,
+  steps: readonly MigrationStep[],
+): void {
   for (const { version: number, checksum, breaking } of applied) {
     const step = steps[number - 1];
     if (step === undefined && breaking) {
@@ -83,9 +91,9 @@ const refusal = (text: string): HoldfastError => new HoldfastError('failed_preco
 
 /** Returns the applied migrations whose record is missing, or lacks a `breaking` that was added later. */
 export function unrecordedMigrations(
-  { version, applied }: History,
-  steps: readonly Step[],
-): readonly Step[] {
+  { version, applied }: MigrationHistory,
+  steps: readonly MigrationStep[],
+): readonly MigrationStep[] {
   const records = new Map(applied.map((each) => [each.version, each]));
   return steps.slice(0, version).filter((step) => {
     const record = records.get(step.version);
@@ -98,7 +106,7 @@ export async function record(
   tx: Db,
   system: Engine['system'],
   owner: string,
-  steps: readonly Step[],
+  steps: readonly MigrationStep[],
   version: number,
 ): Promise<void> {
   const tables = await historyTables(tx, system);

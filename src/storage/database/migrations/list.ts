@@ -19,11 +19,11 @@ export interface MigrationOptions {
   /** Checksums of earlier texts of this migration, which databases may have applied instead. */
   readonly replaces?: readonly string[] | undefined;
   /** Set by `migrationsIn`. */
-  readonly origin?: Origin | undefined;
+  readonly origin?: MigrationOrigin | undefined;
 }
 
 /** The file of a migration, by what other tools record of it. */
-export interface Origin {
+export interface MigrationOrigin {
   readonly name: string;
   readonly sha256: string;
   /** From the journal of drizzle-kit. */
@@ -51,7 +51,7 @@ declare const tables: unique symbol;
  */
 export type Migrations<Tables = AnyTables> = readonly Migration[] & { readonly [tables]?: Tables };
 
-export interface Step extends MigrationOptions {
+export interface MigrationStep extends MigrationOptions {
   /** The schema version after this migration. */
   readonly version: number;
   /** Stored in databases, so its computation must not change. */
@@ -59,7 +59,7 @@ export interface Step extends MigrationOptions {
 }
 
 /** Throws `invalid_argument` for an entry that is not a migration. */
-export function stepsOf(owner: string, migrations: Migrations): readonly Step[] {
+export function stepsOf(owner: string, migrations: Migrations): readonly MigrationStep[] {
   return Array.from(migrations, (migration, index) => {
     const hasOptions = typeof migration === 'object' && migration !== null && !Array.isArray(migration);
     const options = (hasOptions ? migration : { up: migration }) as MigrationOptions;
@@ -75,8 +75,10 @@ export function stepsOf(owner: string, migrations: Migrations): readonly Step[] 
 }
 
 /** Names a migration in a message. */
-export const titleOf = ({ version, origin }: Pick<Step, 'version' | 'origin'>, owner: string): string =>
-  `Migration ${version}${origin === undefined ? '' : ` (${origin.name})`} of ${owner}`;
+export const titleOf = (
+  { version, origin }: Pick<MigrationStep, 'version' | 'origin'>,
+  owner: string,
+): string => `Migration ${version}${origin === undefined ? '' : ` (${origin.name})`} of ${owner}`;
 
 function problemOf({
   up,

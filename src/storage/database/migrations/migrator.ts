@@ -3,14 +3,20 @@ import { after } from '../../../foundation/host/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { bookkeeping } from '../bookkeeping.ts';
 import type { ConnectionOptions } from '../connection.ts';
-import { propsOf } from '../dialect.ts';
+import { kyselyPropsOf } from '../dialect.ts';
 import { DatabaseUnavailable, ForeignKeysEnforced } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { withRetries } from '../retry.ts';
 import { mapSql, outlineOf } from '../sql-text.ts';
 import { expandPlaceholders, placeholders } from '../values/types.ts';
-import { checkHistory, type History, readHistory, record, unrecordedMigrations } from './history.ts';
-import { type AnyTables, type Migrations, type Step, stepsOf, titleOf } from './list.ts';
+import {
+  checkHistory,
+  type MigrationHistory,
+  readHistory,
+  record,
+  unrecordedMigrations,
+} from './history.ts';
+import { type AnyTables, type MigrationStep, type Migrations, stepsOf, titleOf } from './list.ts';
 import { createsInPublic, isAppliedByAnotherTool, withoutPublicSchema } from './other-tools.ts';
 
 type Tx = Transaction<AnyTables>;
@@ -31,7 +37,7 @@ const concurrentIndex = new RegExp(
 export class Migrator {
   readonly #options: ConnectionOptions;
   readonly #owner: string;
-  readonly #steps: readonly Step[];
+  readonly #steps: readonly MigrationStep[];
 
   constructor(options: ConnectionOptions, owner: string, migrations: Migrations) {
     this.#options = options;
@@ -40,7 +46,7 @@ export class Migrator {
   }
 
   /** Returns the history, or throws if this program must not use the database. It changes nothing. */
-  async check(db: Kysely<AnyTables> = this.#db()): Promise<History> {
+  async check(db: Kysely<AnyTables> = this.#db()): Promise<MigrationHistory> {
     const history = await readHistory(db, this.#options.engine.system, this.#owner);
     checkHistory(this.#owner, history, this.#steps);
     return history;
@@ -85,7 +91,7 @@ export class Migrator {
    * A statement that waits for a lock blocks all statements queued behind it, so the migration gives up
    * early, pauses and retries.
    */
-  async #whenFree(step: Step, attempt: () => Promise<unknown>): Promise<void> {
+  async #whenFree(step: MigrationStep, attempt: () => Promise<unknown>): Promise<void> {
     const { host, warn } = this.#options;
     const endMs = host.clock.nowMs() + limits.migrationMsMax;
     for (;;) {
@@ -99,7 +105,7 @@ export class Migrator {
     }
   }
 
-  async #applyOnce(step: Step): Promise<void> {
+  async #applyOnce(step: MigrationStep): Promise<void> {
     const { host, engine, telemetry } = this.#options;
     const isOutside = step.transaction === false && engine.system === 'postgresql';
     const applyAs = (kind: ConnectionOptions['kind']) => {
@@ -115,7 +121,7 @@ export class Migrator {
   }
 
   /** Returns the statements that have to run after the commit. */
-  async #apply(step: Step, tx: Tx, isOutside: boolean): Promise<readonly string[]> {
+  async #apply(step: MigrationStep, tx: Tx, isOutside: boolean): Promise<readonly string[]> {
     const { system } = this.#options.engine;
     // CREATE INDEX CONCURRENTLY waits for every older snapshot, so the holder of the lock must not read.
     const db = isOutside ? this.#db('migration lock') : tx;
@@ -150,7 +156,7 @@ export class Migrator {
   }
 
   /** Creates the schema and the type that the migration needs on PostgreSQL. */
-  async #prepare(db: Kysely<AnyTables>, { up }: Step): Promise<void> {
+  async #prepare(db: Kysely<AnyTables>, { up }: MigrationStep): Promise<void> {
     const { schema } = this.#options.engine;
     const json = placeholders.json.postgresql;
     const select = sql<{ schema: unknown; type: unknown }>`SELECT current_schema() AS schema,
@@ -165,7 +171,7 @@ export class Migrator {
 
   /** Only a migration written as a function needs the catalog, which is costly to read after each change. */
   #db(kind?: ConnectionOptions['kind'], usesCatalog = false): Kysely<AnyTables> {
-    return new Kysely(propsOf({ ...this.#options, kind, skipsCatalog: !usesCatalog }));
+    return new Kysely(kyselyPropsOf({ ...this.#options, kind, skipsCatalog: !usesCatalog }));
   }
 }
 

@@ -5,7 +5,7 @@ import { limits } from '../limits.ts';
 import { markOutdated } from './errors.ts';
 import { PreparedStatements } from './prepared.ts';
 import { type QueryOptions, StatementQuery } from './query.ts';
-import { noScope, type Scope } from './scope.ts';
+import { noScope, type ServiceScope } from './scope.ts';
 import { initialSettingsSql, platformSettingsSql } from './settings.ts';
 
 /** What a connection keeps for one scope. The same text means another statement in another schema. */
@@ -27,11 +27,11 @@ export class PostgresConnection {
   /** Set while the connection is reserved. It is then released to the reservation, not to the pool. */
   onReturn: ((isBroken: boolean) => void) | undefined;
   /** The service that has the connection at present. */
-  scope: Scope = noScope;
+  scope: ServiceScope = noScope;
   readonly #client: pg.PoolClient & pg.Client;
   readonly #clock: Clock;
   readonly #defaultTimeoutMs: number;
-  readonly #states = new Map<Scope, ScopeState>();
+  readonly #states = new Map<ServiceScope, ScopeState>();
   #initialSettings: readonly string[] = [];
   #mayPrepare = false;
   #onRelease: (() => void) | undefined;
@@ -71,7 +71,7 @@ export class PostgresConnection {
   }
 
   /** Hands the connection to a service, until `release`. */
-  lend(scope: Scope, onRelease: () => void): this {
+  lend(scope: ServiceScope, onRelease: () => void): this {
     this.scope = scope;
     this.#onRelease = onRelease;
     return this;

@@ -3,17 +3,17 @@ import { describeError, ignore } from '../../../foundation/std/index.ts';
 import type { BeginOptions, Engine, Result, ServerState, Session, Statement } from '../engine.ts';
 import { OutcomeUnknown } from '../errors.ts';
 import { limits } from '../limits.ts';
-import type { Lease } from '../process-connections.ts';
+import type { ConnectionsLease } from '../process-connections.ts';
 import { replacedAttemptError } from '../replaced-attempt.ts';
-import type { Holder } from '../semaphore.ts';
+import type { PermitHolder } from '../semaphore.ts';
 import { outlineOf } from '../sql-text.ts';
 import type { Cluster } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
 import { endsSession, failureOf } from './errors.ts';
 import type { Replicas } from './replicas.ts';
-import { Reservation } from './reservation.ts';
+import { ReservedConnection } from './reservation.ts';
 import { usesWritingRoutine, type WritingRoutine, writingRoutines } from './routines.ts';
-import { noScope, type Scope } from './scope.ts';
+import { noScope, type ServiceScope } from './scope.ts';
 import type { Server } from './server.ts';
 import type { PostgresSignals } from './signals.ts';
 import { begin } from './transaction.ts';
@@ -24,7 +24,7 @@ export interface Connections {
   readonly replicas: Replicas;
   readonly signals: PostgresSignals;
   /** The scopes of the engines that use them. */
-  readonly holders: Set<Holder>;
+  readonly holders: Set<PermitHolder>;
   close(): Promise<void>;
 }
 
@@ -33,14 +33,14 @@ export class PostgresEngine implements Engine {
   readonly system = 'postgresql';
   readonly schema: string | undefined;
   readonly signals: PostgresSignals;
-  readonly #lease: Lease<Connections>;
+  readonly #lease: ConnectionsLease<Connections>;
   readonly #cluster: Cluster;
   readonly #clock: Clock;
   readonly #replicas: Replicas;
-  readonly #scope: Scope;
+  readonly #scope: ServiceScope;
   #writingRoutines: readonly WritingRoutine[] = [];
 
-  constructor(lease: Lease<Connections>, clock: Clock, scope = noScope) {
+  constructor(lease: ConnectionsLease<Connections>, clock: Clock, scope = noScope) {
     const { cluster, replicas, signals, holders } = lease.value;
     this.schema = cluster.servers[0]?.settings.schema;
     this.signals = signals;
@@ -53,7 +53,11 @@ export class PostgresEngine implements Engine {
     if (scope !== noScope) holders.add(scope);
   }
 
-  async read(statement: Statement, stalenessMsMax?: number, reserved?: Reservation): Promise<Result> {
+  async read(
+    statement: Statement,
+    stalenessMsMax?: number,
+    reserved?: ReservedConnection,
+  ): Promise<Result> {
     const replaced = replacedAttemptError();
     if (replaced !== undefined && (await this.#mayWrite(statement))) throw replaced;
 
@@ -150,7 +154,7 @@ export class PostgresEngine implements Engine {
 
   async reserve(): Promise<Engine> {
     const server = this.#cluster.primary('read');
-    const reserved = await Reservation.open(server, this.#scope, this.#clock);
+    const reserved = await ReservedConnection.open(server, this.#scope, this.#clock);
     const parts = { cluster: this.#cluster, clock: this.#clock, scope: reserved.scope };
 
     return {

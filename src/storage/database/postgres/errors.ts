@@ -6,9 +6,9 @@
  * - `refused`: the server is out of time or resources, and an immediate retry would make that worse.
  * - `statement`: the statement itself is at fault.
  */
-export type Failure = 'conflict' | 'read-only' | 'connection' | 'refused' | 'statement';
+export type FailureKind = 'conflict' | 'read-only' | 'connection' | 'refused' | 'statement';
 
-export function failureOf(error: unknown): Failure {
+export function failureOf(error: unknown): FailureKind {
   if (!(error instanceof Error)) return 'statement';
   // A five-letter code does not prove that the error has a SQLSTATE: EPIPE has five letters too.
   if (!('severity' in error && 'code' in error)) return isNetworkError(error) ? 'connection' : 'statement';

@@ -2,14 +2,14 @@ import type { Engine } from '../engine.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 
 /** The service whose tables are looked for. Without a name, the tables of any service count. */
-export interface Tenant {
+export interface ServiceTableOwner {
   readonly service?: string | undefined;
   /** A service without migrations has only the platform's tables, some not recorded under its name. */
   readonly hasNoMigrations?: boolean | undefined;
 }
 
 /** Whether migrations that are recorded under `owner` may have created tables of the service. */
-export function isOwnerOf({ service, hasNoMigrations }: Tenant, owner: string): boolean {
+export function isOwnerOf({ service, hasNoMigrations }: ServiceTableOwner, owner: string): boolean {
   if (service === undefined || `${owner}/`.startsWith(`${service}/`)) return true;
   return hasNoMigrations === true && owner.startsWith('holdfast/');
 }
@@ -19,7 +19,11 @@ export function isOwnerOf({ service, hasNoMigrations }: Tenant, owner: string): 
  * default schema, which `engine` uses. Such a release recorded no checksums. This release records them next,
  * which erases that evidence, so the finding is stored.
  */
-export async function wasSchemaIgnored(engine: Engine, schema: string, tenant: Tenant): Promise<boolean> {
+export async function wasSchemaIgnored(
+  engine: Engine,
+  schema: string,
+  tenant: ServiceTableOwner,
+): Promise<boolean> {
   const { service } = tenant;
   const isOwn = (owner: string): boolean => isOwnerOf(tenant, owner);
   const ownersIn = async (table: string, where = '', ...parameters: string[]): Promise<string[]> => {

@@ -1,19 +1,19 @@
 import type { Engine } from '../engine.ts';
 import { limits } from '../limits.ts';
-import type { Lease, ProcessConnections } from '../process-connections.ts';
-import type { Holder } from '../semaphore.ts';
-import type { Warn } from '../warnings.ts';
+import type { ConnectionsLease, ProcessConnections } from '../process-connections.ts';
+import type { PermitHolder } from '../semaphore.ts';
+import type { WarnOnce } from '../warnings.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
 import { type Connections, PostgresEngine } from './engine.ts';
-import { type Tenant, wasSchemaIgnored } from './ignored-schema.ts';
+import { type ServiceTableOwner, wasSchemaIgnored } from './ignored-schema.ts';
 import { Replicas } from './replicas.ts';
-import { Scope } from './scope.ts';
+import { ServiceScope } from './scope.ts';
 import type { Server } from './server.ts';
 import { createServiceSchema, findServiceSchema } from './service-schema.ts';
 import { PostgresSignals } from './signals.ts';
 import { schemaFromUrl } from './url.ts';
 
-export interface PostgresOptions extends ClusterOptions, Tenant {
+export interface PostgresOptions extends ClusterOptions, ServiceTableOwner {
   readonly connections?: ProcessConnections | undefined;
 }
 
@@ -23,7 +23,7 @@ const effects: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Connects to the hosts of `url`. Rejects if none of them is a primary. */
-export async function openPostgres(url: string, options: PostgresOptions, warn: Warn): Promise<Engine> {
+export async function openPostgres(url: string, options: PostgresOptions, warn: WarnOnce): Promise<Engine> {
   const schema = schemaFromUrl(url);
   if (schema === undefined) return openEngine(url, options, warn);
 
@@ -43,14 +43,14 @@ export async function openPostgres(url: string, options: PostgresOptions, warn: 
   return engine;
 }
 
-async function openEngine(url: string, options: PostgresOptions, warn: Warn): Promise<Engine> {
+async function openEngine(url: string, options: PostgresOptions, warn: WarnOnce): Promise<Engine> {
   const { clock, connections, statementTimeoutMs, poolSize } = options;
   const lease = await leaseConnections(url, options, warn);
 
   try {
     const schema = await schemaOf(url, new PostgresEngine(lease, clock), options, warn);
     const hasOwnTimeout = connections !== undefined && statementTimeoutMs !== limits.statementTimeoutMs;
-    const scope = new Scope({
+    const scope = new ServiceScope({
       schema,
       statementTimeoutMs: hasOwnTimeout ? statementTimeoutMs : undefined,
       // A service may lower its share. Only the URL can raise the total.
@@ -66,8 +66,8 @@ async function openEngine(url: string, options: PostgresOptions, warn: Warn): Pr
 async function leaseConnections(
   url: string,
   options: PostgresOptions,
-  warn: Warn,
-): Promise<Lease<Connections>> {
+  warn: WarnOnce,
+): Promise<ConnectionsLease<Connections>> {
   if (options.connections === undefined) {
     const value = await connect(url, options, warn);
     return { value, release: () => value.close() };
@@ -84,7 +84,7 @@ async function leaseConnections(
 }
 
 /** Returns the schema that the service has apart from its URL, if any. */
-async function schemaOf(url: string, engine: Engine, options: PostgresOptions, warn: Warn) {
+async function schemaOf(url: string, engine: Engine, options: PostgresOptions, warn: WarnOnce) {
   const { service, connections } = options;
   const namesSchema = /[?&]schema=[^&#]/.test(url);
   if (service === undefined || namesSchema) return undefined;
@@ -94,8 +94,8 @@ async function schemaOf(url: string, engine: Engine, options: PostgresOptions, w
   return createServiceSchema(engine, { ...options, service }, warn);
 }
 
-async function connect(url: string, options: ClusterOptions, warn: Warn): Promise<Connections> {
-  const holders = new Set<Holder>();
+async function connect(url: string, options: ClusterOptions, warn: WarnOnce): Promise<Connections> {
+  const holders = new Set<PermitHolder>();
   const cluster = new Cluster(url, { ...options, holders });
   for (const name of cluster.servers[0]?.settings.ignored ?? []) {
     const effect = effects.get(name) ?? 'has no effect';
@@ -119,7 +119,7 @@ async function connect(url: string, options: ClusterOptions, warn: Warn): Promis
 }
 
 /** The schema is a setting of the session. The client cannot tell in which mode a pooler runs. */
-async function checkSchemaSetting(server: Server, warn: Warn): Promise<void> {
+async function checkSchemaSetting(server: Server, warn: WarnOnce): Promise<void> {
   if (server.settings.schema === undefined) return;
 
   const connection = await server.acquire();

@@ -2,11 +2,11 @@ import pg from 'pg';
 import type { Clock } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
 import { retryDeadlineMs } from '../retry.ts';
-import { type Holder, Semaphore } from '../semaphore.ts';
+import { type PermitHolder, Semaphore } from '../semaphore.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 import { parserOf } from './columns.ts';
 import { PostgresConnection } from './connection.ts';
-import { noScope, type Scope } from './scope.ts';
+import { noScope, type ServiceScope } from './scope.ts';
 import { demandsTls, explainTls, lacksTls, type UrlSettings } from './url.ts';
 
 export interface PoolOptions {
@@ -15,7 +15,7 @@ export interface PoolOptions {
   readonly poolSize: number;
   readonly leaseConnectionsMax?: number | undefined;
   /** The services that share the pool. */
-  readonly holders?: ReadonlySet<Holder> | undefined;
+  readonly holders?: ReadonlySet<PermitHolder> | undefined;
   /** Uses the default schema, whatever the URL names. */
   readonly ignoresSchema?: boolean | undefined;
 }
@@ -26,7 +26,7 @@ export interface AcquireOptions {
   /** The default is until the request's deadline. */
   readonly waitMs?: number | undefined;
   /** The service that the connection is for. */
-  readonly scope?: Scope | undefined;
+  readonly scope?: ServiceScope | undefined;
 }
 
 /** Connections to one server. Callers queue here, because the queue of `pg` has no priorities. */

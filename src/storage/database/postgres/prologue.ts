@@ -27,7 +27,7 @@ const findMarker: Statement = {
  * has read nothing yet, so it cannot tell. If that puts the platform's statements inside a savepoint of the
  * handler, they are repeated once more after a rollback to it.
  */
-export class Prologue {
+export class TransactionPrologue {
   readonly #ofHandler: Statement[] = [];
   readonly #ofPlatform: { readonly statement: Statement; readonly result: Result }[] = [];
   readonly #isExclusive: boolean;

@@ -9,7 +9,7 @@ const Query = pg.Query as unknown as new (text: string) => { queryMode: string }
 const { prepareValue } = (pg as unknown as { utils: { prepareValue(value: unknown): string } }).utils;
 
 /** The commands that precede a statement, such as BEGIN, and how far the server has got with them. */
-export interface Preamble {
+export interface QueryPreamble {
   readonly commands: readonly (string | Statement)[];
   completed: number;
   /** The value that one of the commands selected. */
@@ -18,12 +18,12 @@ export interface Preamble {
 
 export interface QueryOptions {
   readonly timeoutMs?: number | undefined;
-  readonly preamble?: Preamble | undefined;
+  readonly preamble?: QueryPreamble | undefined;
   /** Whether the caller repeats the statement after a conflict. Only then may it be a prepared one. */
   readonly isRetried?: boolean | undefined;
 }
 
-const noPreamble: Preamble = { commands: [], completed: 0 };
+const noPreamble: QueryPreamble = { commands: [], completed: 0 };
 const noValues: string[] = [];
 
 const valuesOf = (command: string | Statement): string[] =>
@@ -43,7 +43,7 @@ export class StatementQuery extends Query {
   rowError: unknown;
   readonly #statement: Statement;
   readonly #values: string[];
-  readonly #preamble: Preamble;
+  readonly #preamble: QueryPreamble;
   readonly #preambleValues: readonly string[][];
   readonly #statements: PreparedStatements | undefined;
   /** The prepared statements that this query creates. */

@@ -2,10 +2,10 @@ import { after, type Clock } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
 import type { Cluster } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
-import type { Position } from './core/positions.ts';
+import type { WalPosition } from './core/positions.ts';
 import type { Server } from './server.ts';
 
-export interface Reader {
+export interface ReplicaConnection {
   readonly server: Server;
   readonly connection: PostgresConnection;
 }
@@ -27,7 +27,7 @@ export class Replicas {
   #turn = 0;
   #inFlight: Promise<unknown> = Promise.resolve();
   /** A request for the position that has not been sent yet. */
-  #next: Promise<Position> | undefined;
+  #next: Promise<WalPosition> | undefined;
 
   constructor(cluster: Cluster, clock: Clock) {
     this.#cluster = cluster;
@@ -35,7 +35,7 @@ export class Replicas {
   }
 
   /** Returns undefined if the read should go to the primary. The caller releases the connection. */
-  async choose(stalenessMsMax: number): Promise<Reader | undefined> {
+  async choose(stalenessMsMax: number): Promise<ReplicaConnection | undefined> {
     const cluster = this.#cluster;
     const replicas = cluster.servers.filter((server) => cluster.roleOf(server) === 'replica');
     if (replicas.length === 0) return undefined;
@@ -61,7 +61,7 @@ export class Replicas {
    * Reads share one request to the primary. A read never joins a request that was already sent, because its
    * response could miss a commit that was acknowledged before the read began.
    */
-  #currentPosition(): Promise<Position> {
+  #currentPosition(): Promise<WalPosition> {
     if (this.#next !== undefined) return this.#next;
     const next = this.#inFlight.then(() => {
       this.#next = undefined;
@@ -72,7 +72,7 @@ export class Replicas {
     return next;
   }
 
-  #isUsable(server: Server, position: Position): boolean {
+  #isUsable(server: Server, position: WalPosition): boolean {
     const replayed = server.health?.position;
     if (replayed?.timeline !== position.timeline) return false;
     const skipped = this.#skipped.get(server);
@@ -93,7 +93,11 @@ export class Replicas {
   }
 
   /** Returns a connection on which `position` is visible, or skips the replica. */
-  async #reach(server: Server, { lsn }: Position, endMs: number): Promise<PostgresConnection | undefined> {
+  async #reach(
+    server: Server,
+    { lsn }: WalPosition,
+    endMs: number,
+  ): Promise<PostgresConnection | undefined> {
     let connection: PostgresConnection | undefined;
     try {
       connection = await server.acquire({ waitMs: limits.connectTimeoutMs });

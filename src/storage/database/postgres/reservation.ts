@@ -5,23 +5,23 @@ import { retryDeadlineMs } from '../retry.ts';
 import { Semaphore } from '../semaphore.ts';
 import type { PostgresConnection } from './connection.ts';
 import type { AcquireOptions } from './pool.ts';
-import type { Scope } from './scope.ts';
+import type { ServiceScope } from './scope.ts';
 import type { Server } from './server.ts';
 
 /** One connection that serves a caller's statements and transactions in turn, until the caller ends that. */
-export class Reservation {
+export class ReservedConnection {
   readonly server: Server;
-  readonly scope: Scope;
+  readonly scope: ServiceScope;
   readonly #connection: PostgresConnection;
   readonly #clock: Clock;
   readonly #turn: Semaphore;
   /** Why it serves no more. Another connection would lack the session's settings and locks. */
   #endedBy: Error | undefined;
 
-  static async open(server: Server, scope: Scope, clock: Clock): Promise<Reservation> {
+  static async open(server: Server, scope: ServiceScope, clock: Clock): Promise<ReservedConnection> {
     const connection = await server.acquire({ scope });
     if (scope.settings.size === 0 || connection.isProxied)
-      return new Reservation(server, connection, clock);
+      return new ReservedConnection(server, connection, clock);
 
     // The scope is set once, so that the caller's own settings of the session last.
     await connection.command(scope.inSessionSql).catch((error: unknown) => {
@@ -29,7 +29,7 @@ export class Reservation {
       throw server.translate(error, { isWrite: false });
     });
     connection.scope = scope.setInSession;
-    return new Reservation(server, connection, clock);
+    return new ReservedConnection(server, connection, clock);
   }
 
   private constructor(server: Server, connection: PostgresConnection, clock: Clock) {

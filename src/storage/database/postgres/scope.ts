@@ -1,7 +1,7 @@
 import pg from 'pg';
 import { hash32 } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { Holder } from '../semaphore.ts';
+import type { PermitHolder } from '../semaphore.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 
 export interface ScopeOptions {
@@ -18,7 +18,7 @@ export interface ScopeOptions {
  * What distinguishes one service's statements from those of others on the same connections. Its settings are
  * made anew in each transaction, so they also hold behind a pooler that changes the session in between.
  */
-export class Scope implements Holder {
+export class ServiceScope implements PermitHolder {
   readonly permitsMax: number;
   readonly statementTimeoutMs: number | undefined;
   readonly settings: ReadonlyMap<string, string>;
@@ -61,14 +61,14 @@ export class Scope implements Holder {
   }
 
   /** The scope of a migration, which has a timeout of its own. */
-  get withoutTimeout(): Scope {
-    return new Scope({ schema: this.#options.schema });
+  get withoutTimeout(): ServiceScope {
+    return new ServiceScope({ schema: this.#options.schema });
   }
 
-  get setInSession(): Scope {
-    return new Scope({ ...this.#options, isSetInSession: true });
+  get setInSession(): ServiceScope {
+    return new ServiceScope({ ...this.#options, isSetInSession: true });
   }
 }
 
 /** The scope of a service that has its connections and their default schema to itself. */
-export const noScope: Scope = new Scope();
+export const noScope: ServiceScope = new ServiceScope();

@@ -4,19 +4,19 @@ import { DatabaseUnavailable } from '../errors.ts';
 import { limits } from '../limits.ts';
 import type { ServerAddress } from '../place.ts';
 import type { PostgresConnection } from './connection.ts';
-import type { Position } from './core/positions.ts';
+import type { WalPosition } from './core/positions.ts';
 import { failureOf, isOutdated } from './errors.ts';
 import { type AcquireOptions, ConnectionPool, type PoolOptions } from './pool.ts';
 import type { QueryOptions } from './query.ts';
 import { settingsOf, type UrlSettings } from './url.ts';
 
 /** The result of a health check. */
-export interface Health {
+export interface ServerHealth {
   readonly mode: 'writable' | 'read-only' | 'standby';
   readonly systemId: string;
   readonly timelineId: number;
   /** The WAL position that a primary has flushed, or a standby has replayed. */
-  readonly position: Position;
+  readonly position: WalPosition;
   /** See `epochSql`. */
   readonly epoch: string;
 }
@@ -48,7 +48,7 @@ const healthSql = `SELECT
 
 const positionSql = `SELECT ${primaryLsnSql} AS lsn, ${primaryTimelineSql} AS timeline_id`;
 
-interface HealthRow extends Pick<Health, 'mode' | 'epoch'> {
+interface HealthRow extends Pick<ServerHealth, 'mode' | 'epoch'> {
   readonly lsn: string;
   readonly timeline_id: number;
   readonly system_id: string;
@@ -59,7 +59,7 @@ export class Server {
   readonly name: string;
   readonly settings: UrlSettings;
   /** Undefined while the server is down. */
-  health: Health | undefined;
+  health: ServerHealth | undefined;
   /** Why the last health check failed. */
   error: unknown;
   readonly #clock: Clock;
@@ -112,7 +112,7 @@ export class Server {
   }
 
   /** Queries a primary's current position. */
-  async position(): Promise<Position> {
+  async position(): Promise<WalPosition> {
     const systemId = this.health?.systemId;
     const requestedAtMs = this.#clock.nowMs();
     const row = await this.#query<HealthRow>(positionSql).catch(throwTransient);

@@ -5,7 +5,7 @@
 import type { Engine, Session } from '../engine.ts';
 import { historyTableSql } from '../migrations/history.ts';
 import { quoteIdentifier } from '../sql-text.ts';
-import { isOwnerOf, type Tenant } from './ignored-schema.ts';
+import { isOwnerOf, type ServiceTableOwner } from './ignored-schema.ts';
 import type { ScopeOptions } from './scope.ts';
 
 type Schema = ScopeOptions['schema'];
@@ -48,7 +48,7 @@ async function find(query: Query, service: string): Promise<Schema> {
  */
 export async function createServiceSchema(
   engine: Engine,
-  tenant: Tenant & { readonly service: string },
+  tenant: ServiceTableOwner & { readonly service: string },
   warn: (text: string) => void,
 ): Promise<Schema> {
   const read = queryOn((statement) => engine.read(statement));
@@ -104,7 +104,7 @@ async function grantUsageAsOnDefaultSchema(query: Query, quotedName: string): Pr
 
 async function hasDataInDefaultSchema(
   query: Query,
-  tenant: Tenant & { readonly service: string },
+  tenant: ServiceTableOwner & { readonly service: string },
 ): Promise<boolean> {
   const tables = await query(`SELECT attrelid::regclass::text AS name
     FROM pg_attribute JOIN pg_class ON pg_class.oid = attrelid

@@ -9,10 +9,10 @@ import type { Cluster } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
 import { failureOf } from './errors.ts';
 import { resolveLostCommit } from './lost-commit.ts';
-import { Prologue } from './prologue.ts';
-import type { Preamble } from './query.ts';
-import type { Reservation } from './reservation.ts';
-import type { Scope } from './scope.ts';
+import { TransactionPrologue } from './prologue.ts';
+import type { QueryPreamble } from './query.ts';
+import type { ReservedConnection } from './reservation.ts';
+import type { ServiceScope } from './scope.ts';
 import type { Server } from './server.ts';
 import { handlerSettingsSql } from './settings.ts';
 
@@ -24,7 +24,7 @@ const migrationLock = 4_023_985_118n;
 export async function begin(
   given: Pick<Parts, 'cluster' | 'clock' | 'scope'>,
   options: BeginOptions,
-  reserved?: Reservation,
+  reserved?: ReservedConnection,
 ): Promise<Session> {
   const { cluster, scope } = given;
   const server = reserved?.server ?? cluster.primary(options.accessMode === 'read only' ? 'read' : 'write');
@@ -38,25 +38,26 @@ export async function begin(
 
 const id = 'pg_current_xact_id() AS id';
 
-const startOverSql = (scope: Scope): string => ['ROLLBACK AND CHAIN', ...scope.inTransaction].join('; ');
+const startOverSql = (scope: ServiceScope): string =>
+  ['ROLLBACK AND CHAIN', ...scope.inTransaction].join('; ');
 
 // A snapshot is taken before a statement waits for the exclusive lock. So one transaction waits, and hands
 // the lock to a second as a session lock. Chaining them makes a pooler keep both on one connection.
-const handOverLockSql = (scope: Scope): string =>
+const handOverLockSql = (scope: ServiceScope): string =>
   `SELECT pg_advisory_lock(${exclusiveLock + scope.lockOffset}); ${startOverSql(scope)}`;
-const takeOverLockSql = ({ lockOffset }: Scope): string =>
+const takeOverLockSql = ({ lockOffset }: ServiceScope): string =>
   `SELECT pg_advisory_xact_lock(${exclusiveLock + lockOffset});
   SELECT pg_advisory_unlock(${exclusiveLock + lockOffset}), ${id}`;
 
 function beginCommands(
   { isolationLevel = 'serializable', accessMode }: BeginOptions,
-  scope: Scope,
+  scope: ServiceScope,
 ): string[] {
   const access = accessMode === 'read only' ? ' READ ONLY' : '';
   return [`BEGIN ISOLATION LEVEL ${isolationLevel}${access}`, ...scope.inTransaction];
 }
 
-function lockSql(kind: BeginOptions['kind'], scope: Scope): string {
+function lockSql(kind: BeginOptions['kind'], scope: ServiceScope): string {
   if (kind === 'exclusive') {
     return [...beginCommands({}, scope), handOverLockSql(scope), takeOverLockSql(scope)].join('; ');
   }
@@ -82,7 +83,7 @@ const carrier: Statement = { sql: 'SELECT', parameters: [], bookkeeping: 'ordina
 interface Parts {
   readonly cluster: Cluster;
   readonly clock: Clock;
-  readonly scope: Scope;
+  readonly scope: ServiceScope;
   readonly server: Server;
   readonly connection: PostgresConnection;
   /** The server's epoch from before the transaction began. */
@@ -95,7 +96,7 @@ class PostgresTransaction implements Session {
   readonly #isWrite: boolean;
   readonly #timeoutMs: number | undefined;
   /** A migration reads committed data, and so has no snapshot to protect. */
-  readonly #prologue: Prologue | undefined;
+  readonly #prologue: TransactionPrologue | undefined;
   /** BEGIN travels with the first statement. */
   #hasBegun = false;
   #inFlight: Promise<unknown> | undefined;
@@ -115,7 +116,7 @@ class PostgresTransaction implements Session {
     this.#options = options;
     this.#isWrite = options.accessMode !== 'read only';
     this.#timeoutMs = isMigration ? limits.migrationMsMax : undefined;
-    this.#prologue = isMigration ? undefined : new Prologue(options.kind === 'exclusive');
+    this.#prologue = isMigration ? undefined : new TransactionPrologue(options.kind === 'exclusive');
   }
 
   async lock(sql: string): Promise<void> {
@@ -209,7 +210,7 @@ class PostgresTransaction implements Session {
     const { server, connection } = this.#parts;
     if (statement.bookkeeping === 'deferred') return this.#defer(statement);
 
-    const preamble: Preamble = { commands: this.#commandsBefore(statement), completed: 0 };
+    const preamble: QueryPreamble = { commands: this.#commandsBefore(statement), completed: 0 };
     this.#hasBegun = true;
     this.#hasPlatformSettings = statement.bookkeeping !== undefined;
     this.#hasHandlerStatements ||= statement.bookkeeping === undefined;
@@ -270,7 +271,7 @@ class PostgresTransaction implements Session {
     return commands;
   }
 
-  async #startOverWith(statement: Statement, prologue: Prologue): Promise<Result> {
+  async #startOverWith(statement: Statement, prologue: TransactionPrologue): Promise<Result> {
     const { connection, scope } = this.#parts;
     const isExclusive = this.#options.kind === 'exclusive';
     const send = (repeated: Statement): Promise<Result> => this.#send(repeated);

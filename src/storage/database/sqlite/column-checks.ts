@@ -2,7 +2,7 @@ import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { quoteIdentifier, quoteLiteral } from '../sql-text.ts';
 import { type Column, sqliteColumnsSql } from '../values/catalog.ts';
 import { placeholders } from '../values/types.ts';
-import type { Warn } from '../warnings.ts';
+import type { WarnOnce } from '../warnings.ts';
 
 /** A condition on the stored value `$`, and what the column holds. */
 type Rule = readonly [condition: string, expected: string];
@@ -54,11 +54,11 @@ const replacements: readonly (readonly [RegExp, string])[] = [
  */
 export class ColumnChecks {
   readonly #native: DatabaseSync;
-  readonly #warn: Warn;
+  readonly #warn: WarnOnce;
   readonly #schemaVersion: StatementSync;
   #installedVersion: unknown;
 
-  constructor(native: DatabaseSync, warn: Warn) {
+  constructor(native: DatabaseSync, warn: WarnOnce) {
     this.#native = native;
     this.#warn = warn;
     this.#schemaVersion = native.prepare('PRAGMA schema_version');

@@ -10,14 +10,14 @@ import { operationOf } from '../operation.ts';
 import { inMemory } from '../place.ts';
 import { Semaphore } from '../semaphore.ts';
 import { outlineOf } from '../sql-text.ts';
-import type { Warn } from '../warnings.ts';
+import type { WarnOnce } from '../warnings.ts';
 import { ColumnChecks } from './column-checks.ts';
 import { SqliteConnection } from './connection.ts';
-import { Rebuild } from './rebuild.ts';
+import { TableRebuild } from './rebuild.ts';
 import { WriteAheadLog } from './write-ahead-log.ts';
 
 /** Opens a file that all instances on this machine may share. */
-export async function openSqlite(file: string, clock: Clock, warn: Warn): Promise<Engine> {
+export async function openSqlite(file: string, clock: Clock, warn: WarnOnce): Promise<Engine> {
   if (file !== inMemory) {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
     // The file may hold secrets, and SQLite gives its log the same mode. An existing file is not opened
@@ -66,7 +66,7 @@ class SqliteEngine implements Engine {
     this.#writer = new SqliteConnection(file);
   }
 
-  async open(warn: Warn): Promise<void> {
+  async open(warn: WarnOnce): Promise<void> {
     // The last pragma reads, which makes SQLite create the log.
     const pragmas = 'PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA data_version;';
     await this.#whenFree(() => this.#writer.native.exec(pragmas));
@@ -169,7 +169,7 @@ class SqliteEngine implements Engine {
   /** The caller holds the write lock and has begun a transaction. */
   #session(isReadOnly: boolean, kind: BeginOptions['kind']): Session {
     const clock = this.#clock;
-    const rebuild = kind === 'rebuild' ? new Rebuild(this.#writer.native) : undefined;
+    const rebuild = kind === 'rebuild' ? new TableRebuild(this.#writer.native) : undefined;
     let isOpen = true;
     let idleUntilMs = clock.nowMs() + limits.idleInTransactionMsMax;
     const end = (): void => {

@@ -30,7 +30,11 @@ const dialect = {
 };
 
 /** Whether a query with these `keys` names the column. `line_1` is read as `line1`, and sent so. */
-export function keysNameColumn(column: Names, keys: Names, plugins: readonly KyselyPlugin[]): boolean {
+export function isColumnReachableByKey(
+  column: Names,
+  keys: Names,
+  plugins: readonly KyselyPlugin[],
+): boolean {
   if (plugins.length === 0) return true;
   try {
     const db = new Kysely<AnyTables>({ dialect, plugins: [...plugins] });

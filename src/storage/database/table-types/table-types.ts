@@ -2,7 +2,7 @@ import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import type { DatabaseDefinition } from '../open.ts';
 import type { DatabaseHost } from '../retry.ts';
 import type { Column } from './column.ts';
-import { keyOf, keysNameColumn } from './names.ts';
+import { isColumnReachableByKey, keyOf } from './names.ts';
 import { postgresColumns } from './postgres-columns.ts';
 import { sqliteColumns } from './sqlite-columns.ts';
 
@@ -38,7 +38,7 @@ export async function tableTypes(
     lines.push(`  ${quoted(tableKey)}: {`);
     for (const column of columns) {
       const key = await keyOf(column.name, plugins);
-      if (keysNameColumn(column, { table: tableKey, name: key }, plugins)) {
+      if (isColumnReachableByKey(column, { table: tableKey, name: key }, plugins)) {
         lines.push(`    ${quoted(key)}: ${typeOf(column)};`);
         continue;
       }

@@ -1,12 +1,12 @@
 import type { CamelCasePluginOptions, KyselyPlugin } from 'kysely';
-import type { Warn } from '../warnings.ts';
+import type { WarnOnce } from '../warnings.ts';
 import type { Catalog } from './catalog.ts';
 
 /** Warns if `CamelCasePlugin` would rename the keys inside stored JSON when it is read. */
 export function warnOfRenamedJsonKeys(
   plugins: readonly KyselyPlugin[],
   catalog: Catalog,
-  warn: Warn,
+  warn: WarnOnce,
 ): void {
   if (!plugins.some(renamesNestedKeys)) return;
 

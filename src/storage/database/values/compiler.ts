@@ -25,7 +25,7 @@ import {
   type ValuesNode,
 } from 'kysely';
 import type { Engine } from '../engine.ts';
-import type { Warn } from '../warnings.ts';
+import type { WarnOnce } from '../warnings.ts';
 import type { Catalog, Column } from './catalog.ts';
 import { jsonText } from './parameters.ts';
 import { placeholders } from './types.ts';
@@ -34,9 +34,9 @@ import { placeholders } from './types.ts';
 function portable(Base: new () => DefaultQueryCompiler, system: Engine['system']) {
   return class extends Base {
     readonly #catalog: Catalog;
-    readonly #warn: Warn;
+    readonly #warn: WarnOnce;
 
-    constructor(catalog: Catalog, warn: Warn) {
+    constructor(catalog: Catalog, warn: WarnOnce) {
       super();
       this.#catalog = catalog;
       this.#warn = warn;
@@ -135,7 +135,7 @@ function targetOf(stack: readonly OperationNode[]): string {
 }
 
 export const compilers: Readonly<
-  Record<Engine['system'], new (catalog: Catalog, warn: Warn) => QueryCompiler>
+  Record<Engine['system'], new (catalog: Catalog, warn: WarnOnce) => QueryCompiler>
 > = {
   sqlite: portable(SqliteQueryCompiler, 'sqlite'),
   postgresql: portable(PostgresQueryCompiler, 'postgresql'),

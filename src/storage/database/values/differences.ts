@@ -1,8 +1,8 @@
 import { isDate } from 'node:util/types';
 import type { Result, Statement } from '../engine.ts';
 import { limits } from '../limits.ts';
-import { isOwnStatement, mapSql, outlineOf, shapeOf } from '../sql-text.ts';
-import type { Warn } from '../warnings.ts';
+import { isOwnStatement, mapSql, normalizedSqlOf, outlineOf } from '../sql-text.ts';
+import type { WarnOnce } from '../warnings.ts';
 import type { Catalog, Column } from './catalog.ts';
 import { isTimestampText, placeholders } from './types.ts';
 
@@ -44,13 +44,13 @@ const integerBits: ReadonlyMap<string, number> = new Map(
 );
 
 /** Warns, on SQLite, about statements that would give another result on PostgreSQL. */
-export class Differences {
+export class PostgresDifferenceChecker {
   readonly #catalog: Catalog;
-  readonly #warn: Warn;
+  readonly #warn: WarnOnce;
   /** How often each statement has been checked. The checks are for development, and must stay cheap. */
   readonly #checks = new Map<string, { count: number }>();
 
-  constructor(catalog: Catalog, warn: Warn) {
+  constructor(catalog: Catalog, warn: WarnOnce) {
     this.#catalog = catalog;
     this.#warn = warn;
   }
@@ -85,7 +85,7 @@ export class Differences {
     if (this.#checks.size >= limits.checkedStatementsMax) return done;
     // The platform's own statements are tested on both databases.
     const isOwn = isOwnStatement(sql);
-    const shape = isOwn ? sql : shapeOf(sql);
+    const shape = isOwn ? sql : normalizedSqlOf(sql);
     const checks = this.#checks.get(shape) ?? (isOwn ? done : { count: 0 });
     this.#checks.set(shape, checks).set(sql, checks);
     return checks;

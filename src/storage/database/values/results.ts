@@ -15,7 +15,7 @@ export function convertColumn(
 }
 
 /** Gives computed columns, such as aggregates, the same types on both databases. */
-export function convertComputed(
+export function convertComputedColumns(
   { rows, computed = [] }: Result,
   sql: string,
   system: Engine['system'],

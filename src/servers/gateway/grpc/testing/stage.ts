@@ -7,7 +7,7 @@ import type { GatewayConfig, RouteTerms } from '../../../../operations/topology/
 import { ActiveConfig } from '../../active-config.ts';
 import { gatewayDefaults, gatewayRules } from '../../config/index.ts';
 import { ConnectionPool } from '../../forward/pool.ts';
-import { createSharing } from '../../workers/sharing.ts';
+import { createCrossWorkerState } from '../../workers/sharing.ts';
 import { forwardGrpc } from '../forward.ts';
 import { type echoHandlers, host, Instance, type Subject, subjectService } from './subject.ts';
 
@@ -46,7 +46,7 @@ export class Stage {
     });
     const routes = [{ prefix: `/${subjectService.typeName}`, service: 'subject', ...terms }];
     const connections = await calls.grpcConnections();
-    const sharing = await createSharing(1, host.random);
+    const sharing = await createCrossWorkerState(1, host.random);
     const keys = new KeySet([sharing.signingKey]);
     const pool = new ConnectionPool(host.clock);
     const gateway = await startUnderTest({

@@ -4,7 +4,7 @@ import { nodeHost } from 'holdfast/host/node';
 import { createLogger } from 'holdfast/telemetry';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { ChangedUsers } from '../../changed-users.ts';
-import { People } from '../../people.ts';
+import { UserDirectory } from '../../people.ts';
 import type { Person } from '../../person.ts';
 import { migrations, type Tables } from '../../schema.ts';
 import { openUserCache, type UserCache } from '../user-cache.ts';
@@ -48,7 +48,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
       const names = { firstName: 'Anna', lastName: 'Dunn', userType: 'customer' };
       return session === undefined ? undefined : { id, ...names, session };
     };
-    const people = new People(check, caches[view] as UserCache);
+    const people = new UserDirectory(check, caches[view] as UserCache);
     /** Looks up all users and returns their sessions. */
     const findAll = async () => {
       asked.length = 0;
