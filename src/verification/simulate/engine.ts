@@ -86,7 +86,7 @@ function pointAfterRead(world: World, statement: Statement, { rows }: Result): F
 
   const detail = `${describeStatement(statement)}\n${rows.length} ${rows.length === 1 ? 'row' : 'rows'}`;
   const site = world.needsSites ? applicationSite() : undefined;
-  return { kind: 'read', phase: 'after', tables, detail, site };
+  return { kind: 'read', phase: 'after', tables, detail, rows, site };
 }
 
 class FallibleSession implements Session {

@@ -2,6 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { addressOf, type VirtualProcess } from '../virtual-node/index.ts';
+import { parseIfJson } from './calls/values.ts';
 import { durationOf, type Fault, type World } from './world.ts';
 
 /** Stands in for an outside API. */
@@ -15,6 +16,9 @@ export interface ReceivedRequest {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
 }
+
+/** A response that was made from a string has the type of plain text. */
+const mayBeJson = /[/+]json|^text\/plain/;
 
 const troubles = ['slow', 'down', '429', '500', 'lost'] as const;
 type Trouble = (typeof troubles)[number];
@@ -37,6 +41,8 @@ export class ExternalServer {
   readonly received: ReceivedRequest[] = [];
   /** The requests that this server accepted. The explorer empties the list before each trial. */
   readonly accepted: ReceivedRequest[] = [];
+  /** The JSON of the responses to those requests, for the ids and tokens that they issue. */
+  readonly responses = new WeakMap<ReceivedRequest, unknown>();
   readonly #world: World;
   readonly #origin: URL;
   readonly #handle: External;
@@ -93,11 +99,23 @@ export class ExternalServer {
     const response = await this.#handle(request);
     if (!(response instanceof Response))
       throw new TypeError(`The stand-in for ${this.#origin.origin} must return a Response.`);
-    if (response.status < 400) this.accepted.push(received);
+    if (response.status < 400) this.#accept(received, response);
 
     if ((await reach('after')) || trouble === 'lost') return void incoming.socket.resetAndDestroy();
     outgoing.writeHead(response.status, [...response.headers].flat());
     // The caller may be gone.
     await pipeline(response.body ?? [], outgoing).catch(() => {});
+  }
+
+  #accept(request: ReceivedRequest, response: Response): void {
+    this.accepted.push(request);
+    if (!mayBeJson.test(response.headers.get('content-type') ?? '') || response.bodyUsed) return;
+
+    // A stream that fails has issued nothing.
+    const remember = (text: string): unknown => this.responses.set(request, parseIfJson(text));
+    response
+      .clone()
+      .text()
+      .then(remember, () => {});
   }
 }

@@ -8,6 +8,8 @@ export interface FaultPoint {
   readonly tables: readonly string[];
   /** The statements, for the report. */
   readonly detail?: string | undefined;
+  /** The rows that a read returned, if they are known. */
+  readonly rows?: readonly unknown[] | undefined;
   /** The process holds a lock on the whole database, so no other write can run here. */
   readonly isExclusive?: boolean | undefined;
   /** Whether this point ends a read-only transaction. It then repeats that transaction's last read. */

@@ -186,6 +186,10 @@ export class Run {
     return (await Promise.all(this.background.map((work) => work.timers()))).flat();
   }
 
+  async scheduleTimes(): Promise<number[]> {
+    return (await Promise.all(this.background.map((work) => work.scheduleTimes?.() ?? []))).flat();
+  }
+
   async fire(timer: string): Promise<void> {
     this.world.writeCount += 1;
     for (const work of this.background) await work.fire(timer);

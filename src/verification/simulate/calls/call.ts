@@ -44,6 +44,8 @@ export interface CallableOperation {
   readonly isIdempotent?: boolean | undefined;
   /** Whether this is a pseudo-operation that moves the clock, so that delayed work becomes due. */
   readonly isTimer?: boolean | undefined;
+  /** Whether such a pseudo-operation moves the wall clocks, which only a fresh start can undo. */
+  readonly movesClock?: boolean | undefined;
   /** Whether this is a workload's action other than a call. No faults are injected into it. */
   readonly isPreparation?: boolean | undefined;
   /** Runs in the client's simulated process. A rejection counts as a reply with status 0. */
@@ -74,6 +76,8 @@ export interface Call {
   readonly caller?: Caller | undefined;
   /** Whether the call tries an unusual input. Such a call is never raced with another. */
   readonly isProbe?: boolean | undefined;
+  /** Whether the call is another one of its step with the roles exchanged. */
+  readonly isMirror?: boolean | undefined;
 }
 
 /** A call that has been made, with the rows that it added or changed. */
@@ -81,8 +85,8 @@ export interface Step {
   readonly call: Call;
   readonly reply: Reply;
   /**
-   * The rows that the call wrote, the bodies of its `outside` requests, and the `secrets` in those and in
-   * mails.
+   * The rows that the call wrote, the bodies of its `outside` requests, the `secrets` in those and in mails,
+   * and the responses that outside APIs `issued`.
    */
   readonly written: Tables;
 }

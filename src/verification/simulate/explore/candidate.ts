@@ -1,13 +1,13 @@
-import { type Call, type CallableOperation, outcomeOf } from '../calls/call.ts';
+import { type Call, outcomeOf } from '../calls/call.ts';
 import { fieldsOf, leavesOf } from '../calls/values.ts';
 import { isBookkeeping, isHandoff, isPlatformTable } from '../points.ts';
-import { clockTimer } from '../tables/platform-work.ts';
 import type { Interruption } from './checks/faults.ts';
+import { type Circumstances, circumstancesOf } from './circumstances.ts';
 import { limits } from './limits.ts';
 import { hasEffect, type Observation, type PassedPoint } from './observation.ts';
 
 /** A call that has run alone in the current state. */
-export interface Candidate {
+export interface Candidate extends Circumstances {
   readonly call: Call;
   readonly alone: Observation;
   /** Equal for calls that take the same path through the same operation. */
@@ -26,25 +26,17 @@ export function candidateOf(call: Call, alone: Observation): Candidate {
   const startsWork =
     !call.operation.isTimer && call.operation.method !== 'GET' && alone.points.some(isHandoff);
   const behaviour = `${call.operation.name} ${executionSignatureOf(alone)}`;
-  return { call, alone, behaviour, isWriter: hasEffect(alone) || startsWork };
+  return { call, alone, behaviour, isWriter: hasEffect(alone) || startsWork, ...circumstancesOf(alone) };
 }
 
-/** Returns a pseudo-call that makes delayed work due, so that timers are explored like any call. */
-export function timerCall(name: string): Call {
-  const send: CallableOperation['send'] = async (_, { run }) => {
-    run.world.tell({ type: 'note', from: run.client.name, text: `${name} becomes due` });
-    await run.fire(name);
-    await run.client.sleep(limits.stallMs);
-    return { status: 200 };
-  };
-  return { operation: { name, service: '', method: '', isTimer: true, send }, input: undefined };
-}
-
-export const movesClock = ({ operation }: Call): boolean => operation.name === clockTimer;
+export const movesClock = ({ operation }: Call): boolean => operation.movesClock === true;
 
 /** The application's tables and hosts at these points. */
 export const tablesAt = (points: readonly PassedPoint[]): Set<string> =>
   new Set(points.flatMap(({ tables }) => tables.filter((table) => !isPlatformTable(table))));
+
+export const writtenTablesOf = ({ points }: Observation): Set<string> =>
+  tablesAt(points.filter(({ kind }) => kind === 'commit'));
 
 export const writesAny = ({ alone }: Candidate, tables: ReadonlySet<string>): boolean =>
   alone.points.some((point) => point.kind !== 'read' && point.tables.some((table) => tables.has(table)));
@@ -67,6 +59,21 @@ export function interleavingPointsOf({ points }: Observation): PassedPoint[] {
 }
 
 /**
+ * Whether the second call can disturb the first at one of its interleaving points: by then the first has
+ * written, or has read what the second writes. At any other point, the second might as well have come first.
+ */
+export function isExposed({ alone }: Candidate, second: Candidate): boolean {
+  const written = tablesAt(second.alone.points.filter(({ kind }) => kind !== 'read'));
+  const changed = Object.keys({ ...second.alone.added, ...second.alone.removed });
+
+  return interleavingPointsOf(alone).some(
+    ({ kind, service, tables }) =>
+      kind !== 'read' ||
+      tables.some((table) => written.has(table) || changed.includes(`${service}.${table}`)),
+  );
+}
+
+/**
  * Returns the fault points at which consumers start: those just before each service's first write after the
  * call has published an event.
  */
@@ -82,13 +89,28 @@ export function consumerStartsOf({ points }: Observation): PassedPoint[] {
   return [...Map.groupBy(writes, ({ service }) => service).values()].flatMap((own) => own.slice(0, 1));
 }
 
+const exchangesToken = /\/(token|access_token|refresh)(\?|$)/i;
+
+/**
+ * Whether a point is between a provider's issue of a token and the commit that stores it. The provider has
+ * revoked the old token by then, so no application could recover from a fault there.
+ */
+function losesToken({ outside }: Observation, points: readonly PassedPoint[], index: number): boolean {
+  const last = points.slice(0, index + 1).findLast(({ phase }) => phase === 'after');
+  return (
+    last?.kind === 'request' &&
+    outside.some(({ host, request }) => last.tables.includes(host) && exchangesToken.test(request))
+  );
+}
+
 /**
  * Returns the faults to inject into a call. Reads get none, because a crash after a read leaves the same
  * state as a crash before the next commit.
  */
 export function interruptionsOf({ call, alone }: Candidate): Interruption[] {
   const { service } = call.operation;
-  const points = alone.points.filter(({ kind }) => kind !== 'read').slice(0, limits.pointsPerCallMax);
+  const writes = alone.points.filter(({ kind }) => kind !== 'read').slice(0, limits.pointsPerCallMax);
+  const points = writes.filter((_, index) => !losesToken(alone, writes, index));
 
   return points.flatMap((point) => {
     const isAfter = point.phase === 'after';

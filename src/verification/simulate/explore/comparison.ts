@@ -21,7 +21,7 @@ export const lineOf = ({ sign, table, cells }: Change): string => `${sign} ${tab
 const hourMs = 3_600_000;
 const counter = /attempt|tries|retry|version|revision|fenc|epoch|generation|deliveries|error/i;
 const attemptsTable = /attempts$|rate_?limit|throttl/i;
-const anyValue = '*';
+export const anyValue = '*';
 
 /**
  * Compares the results of trials. It ignores values that differ even without faults: ids, times and random
@@ -133,7 +133,7 @@ export class Comparison {
     });
   }
 
-  #mask(leaf: Leaf, { oldValues, hasSkippedTime }: Observation): string {
+  #mask(leaf: Leaf, { oldValues, epochMs, hasSkippedTime }: Observation): string {
     const { value } = leaf;
     const column = fieldsOf(leaf).join('.');
     if (this.#random.has(column)) return anyValue;
@@ -141,7 +141,7 @@ export class Comparison {
     const isNew = value !== null && !oldValues.has(oldValueKey(column, value));
     if (isNew && this.#generated.has(column)) return anyValue;
     const timeMs = timeOf(value);
-    if (timeMs !== undefined) return hasSkippedTime ? '<now>' : describeTime(timeMs);
+    if (timeMs !== undefined) return hasSkippedTime ? '<now>' : describeTime(timeMs - epochMs);
     if (typeof value === 'string' && this.#instances.some((name) => value.includes(name))) return anyValue;
     // A sum of fractions depends on the order of its terms.
     const isFraction = typeof value === 'number' && !Number.isInteger(value);
@@ -168,7 +168,7 @@ export function shapeOf({ replies, added, removed, outside }: Observation): stri
 }
 
 /** Reads a timestamp, or seconds or milliseconds since 1970 that are within years of the run. */
-function timeOf(value: unknown): number | undefined {
+export function timeOf(value: unknown): number | undefined {
   if (typeof value === 'string') {
     const [, day, time] =
       /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d(?:\.\d+)?)(?:Z|[+-][\d:]+)?$/.exec(value) ?? [];
@@ -179,8 +179,8 @@ function timeOf(value: unknown): number | undefined {
 }
 
 /** Keeps the day, so that a subscription that was extended once differs from one extended twice. */
-function describeTime(timeMs: number): string {
+function describeTime(aheadMs: number): string {
   // Days are counted from an odd hour, so that a trial's own duration rarely moves a time into another day.
-  const days = Math.floor((timeMs - virtualEpochMs + 10.3 * hourMs) / (24 * hourMs));
+  const days = Math.floor((aheadMs + 10.3 * hourMs) / (24 * hourMs));
   return days <= 0 ? '<now>' : `<in ${days} d>`;
 }

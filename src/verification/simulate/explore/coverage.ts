@@ -35,6 +35,11 @@ export class Coverage {
     return visits <= timesMax;
   }
 
+  /** Counts a use of `key` in each of the cases, and returns whether it is the first in any of them. */
+  isAnyDue(key: string, cases: readonly string[]): boolean {
+    return cases.filter((each) => this.isDue(`${key} in ${each}`, 1)).length > 0;
+  }
+
   isNew(behaviour: string): boolean {
     const isNew = this.isDue(behaviour, 1);
     if (isNew) this.discoveries += 1;

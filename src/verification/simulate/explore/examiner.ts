@@ -8,29 +8,31 @@ import {
   executionSignatureOf,
   interleavingPointsOf,
   interruptionsOf,
+  isExposed,
   movesClock,
   overlapOf,
   tablesAt,
   writesAny,
 } from './candidate.ts';
+import { overlapsBatch } from './checks/batches.ts';
 import type { Check } from './checks/check.ts';
 import { recovers, survivesStall } from './checks/faults.ts';
 import { cacheFollows, cacheIsInvalidated, cacheSeparates, instancesAgree } from './checks/instances.ts';
 import { isSerializable, refusesSecondWith500 } from './checks/race.ts';
 import {
-  deliversEvent,
   ignoresLateDuplicate,
   repeatsSafely,
   respectsOwner,
   succeeds,
   survivesClockError,
-  takesEventOnce,
 } from './checks/undisturbed.ts';
+import { deliversEvent, takesEventOnce, takesEventsInOrder } from './checks/webhooks.ts';
 import type { Coverage } from './coverage.ts';
 import type { Findings } from './findings.ts';
 import { limits } from './limits.ts';
 import type { PassedPoint } from './observation.ts';
 import type { State } from './state.ts';
+import { passesDeadline } from './timers.ts';
 
 const kindOf = {
   crash: 'crash',
@@ -82,7 +84,8 @@ export class Examiner {
     const first = candidateOf(call, await this.#stateFor(call).serial(call));
     coverage.noteCall(first);
     if (first.alone.replies.some(isUnknown) || first.alone.unfinished.length > 0) {
-      await this.#run(succeeds(call), call);
+      // A schedule may need longer than a trial lasts to catch up with the days until a deadline.
+      if (!passesDeadline(call)) await this.#run(succeeds(call), call);
       return undefined;
     }
 
@@ -93,7 +96,7 @@ export class Examiner {
   }
 
   /** Tests each call that writes: with injected faults, and in a race with each of the other calls. */
-  async examine(candidates: readonly Candidate[]): Promise<void> {
+  async examine(candidates: readonly Candidate[], scheduleCount: number): Promise<void> {
     const coverage = this.#coverage;
     const isUsable = ({ behaviour }: Candidate): boolean => !coverage.unrepeatable.has(behaviour);
     const writers = candidates.filter((each) => each.isWriter && isUsable(each));
@@ -110,6 +113,7 @@ export class Examiner {
         if (this.#parts.isOver()) return;
         await spendOn(partner, () => this.#compareInstances(writer, partner));
         await spendOn(writer, () => this.#pair(writer, partner));
+        await spendOn(writer, () => this.#overlapBatch(writer, partner, scheduleCount));
       }
     }
 
@@ -247,8 +251,9 @@ export class Examiner {
     if (!mayConflict(first, second) || this.#parts.findings.has('stall', held.operation.name)) return;
 
     const overlap = overlapOf(held, other);
-    const kind = `${first.behaviour} | ${second.behaviour} | ${overlap}`;
-    if (second.isWriter && first !== second && coverage.isDue(`order ${kind}`, 1))
+    const isMirrored = held.operation === other.operation && held.isMirror !== other.isMirror;
+    const kind = `${first.behaviour} | ${second.behaviour} | ${overlap} ${isMirrored}`;
+    if (second.isWriter && first !== second && coverage.isAnyDue(`order ${kind}`, ['', ...second.labels]))
       await this.#reorder(held, other, overlap);
 
     const points = [...interleavingPointsOf(first.alone).toReversed(), ...consumerStartsOf(first.alone)];
@@ -267,15 +272,22 @@ export class Examiner {
     const other = second.call;
     const state = this.#stateFor(held, other);
     const isCostly = state.mode.isFresh || movesClock(held) || movesClock(other);
-    const samples = isCostly || !second.isWriter ? 1 : limits.pairSamples;
+    const isPromising = second.isWriter && isExposed(first, second);
+    const samples = isPromising && !isCostly ? limits.pairSamples : 1;
 
-    // A race for a quota shows only when one more call would exhaust it, so each write warrants another try.
-    const isSameOperation = held.operation.name === other.operation.name;
-    const mayExhaust = isSameOperation && second.isWriter && !isCostly && this.#wasJustAffected(first);
-    if (!coverage.isDue(`pair ${kind}`, samples) && !mayExhaust) return undefined;
+    // A race may show only in one state of a row, or when one more call would exhaust a quota.
+    const labels = [...first.labels, ...second.labels.map((label) => `other ${label}`), this.#era];
+    const amounts = isCostly ? '' : `${first.amounts} ${second.amounts}`;
+    const isUnusual =
+      isPromising &&
+      coverage.isDue(`pair ${kind} ${labels} ${amounts}`, 1) &&
+      coverage.isDue(`unusual ${kind}`, isCostly ? limits.pairSamples : limits.circumstanceSamples);
+    if (!coverage.isDue(`pair ${kind}`, samples) && !isUnusual) return undefined;
 
     const forward = await state.serial(held, [other, 1]);
-    if (!coverage.isDue(`pair ${kind} ${executionSignatureOf(forward)}`, samples)) return undefined;
+    const outcome = `pair ${kind} ${executionSignatureOf(forward)}`;
+    const hasNewLabel = isPromising && coverage.isAnyDue(outcome, labels);
+    if (!coverage.isDue(outcome, samples) && !hasNewLabel) return undefined;
     const hasFailed = await this.#run(succeeds(other, held), held, other);
     const isRefusal = this.#parts.toleratesServerErrors && refusesSecondWith500(forward);
     if (hasFailed && !isRefusal) return undefined;
@@ -292,7 +304,24 @@ export class Examiner {
     const variant = commutes ? `${first === second} ${keyFieldsOf(overlap)}` : overlap;
     const key = `${paths} ${commutes} ${variant}`;
     const rowCount = Math.min(3, Object.values(forward.removed).flat().length);
-    return coverage.isDue(`${key} ${rowCount}`, isCostly ? 1 : 2) ? { key, commutes } : undefined;
+    const isDue = coverage.isDue(`${key} ${rowCount}`, isPromising && !isCostly ? 2 : 1);
+    const isDueForLabel = isPromising && coverage.isAnyDue(`${paths} ${commutes}`, labels);
+    return isDue || isDueForLabel ? { key, commutes } : undefined;
+  }
+
+  /** The deadlines that have passed. Rows do not show that, although handlers branch on it. */
+  get #era(): string {
+    const passed = this.#restored.history.filter(({ call }) => passesDeadline(call));
+    return `after ${passed.map(({ call }) => call.operation.name)}`;
+  }
+
+  /** Lets a call overlap the work that takes up the rows of such calls later. */
+  async #overlapBatch(writer: Candidate, batch: Candidate, scheduleCount: number): Promise<void> {
+    for (const { key, point, check } of overlapsBatch(writer, batch, scheduleCount)) {
+      if (!this.#coverage.isDue(`batch ${writer.behaviour} ${key}`, 1)) continue;
+      this.#coverage.notePoint(writer.call, point);
+      if (await this.#run(check, writer.call, batch.call)) return;
+    }
   }
 
   /** Pauses the first call at each fault point in turn and runs the second, until a failure is found. */
@@ -322,18 +351,12 @@ export class Examiner {
     }
   }
 
-  /** Whether the last call of the history wrote a table that this one uses. */
-  #wasJustAffected({ alone }: Candidate): boolean {
-    const written = this.#restored.history.at(-1)?.written ?? {};
-    return alone.points.some(({ service, tables }) =>
-      tables.some((table) => `${service}.${table}` in written),
-    );
-  }
-
   async #reorder(first: Call, second: Call, overlap: string): Promise<void> {
     const { name, isIdempotent, method } = first.operation;
     const mayArriveLate = isIdempotent && method === 'POST' && overlap !== '' && this.#allows('duplicate');
     if (mayArriveLate) await this.#run(ignoresLateDuplicate(first, second), first, second);
+    if (name === second.operation.name && deliversEvent(first) && this.#allows('delay'))
+      await this.#run(takesEventsInOrder(first, second), first, second);
     if (name === second.operation.name && this.#allows('clock'))
       await this.#run(survivesClockError(first, second), first, second);
   }
@@ -342,7 +365,7 @@ export class Examiner {
 /** Whether one of the calls writes a table that the other uses. */
 function mayConflict(first: Candidate, second: Candidate): boolean {
   const { isTimer, method } = second.call.operation;
-  if (first.call.operation.isTimer && isTimer) return false;
+  if ((first.call.operation.isTimer && isTimer) || passesDeadline(second.call)) return false;
   if (!second.isWriter && (method === 'GET' || overlapOf(first.call, second.call) === '')) return false;
 
   return writesAny(first, tablesAt(second.alone.points)) || writesAny(second, tablesAt(first.alone.points));

@@ -17,6 +17,16 @@ import {
   Tickets,
   tickets,
 } from '../testing/fixtures/applications.ts';
+import { folders, links, plans, rewards, tokenProvider } from '../testing/fixtures/deep-states.ts';
+import {
+  holds,
+  invitations,
+  meters,
+  notes,
+  payouts,
+  providers,
+  statuses,
+} from '../testing/fixtures/effects.ts';
 
 vi.setConfig({ testTimeout: 180_000 });
 const reportFolder = mkdtempSync(`${tmpdir()}/holdfast-pages-`);
@@ -41,6 +51,27 @@ it.each([
   ['a webhook that takes an event twice', credits, 'repeat:credits.paid'],
 ])('finds %s', async (_, application, id) => {
   expect(idsOf(await explore(application(false), { replay: id, faults: ['crash'] }))).toEqual([id]);
+});
+
+it.each([
+  ['a race for the quota of one plan', plans, 'race:plans.addProject-projects', []],
+  ['a race of two calls that mirror each other', folders, 'race:folders.move-folders', []],
+  ['a race behind an id that a provider has issued', rewards, 'race:rewards.webhook-rewards', []],
+  ['a secret that is revealed twice', notes, 'race:notes.reveal-notes', []],
+  ['a cursor that skips a row that commits late', meters, 'batch:meters.record', []],
+  ['a delayed job that a crash loses', holds, 'crash:holds.hold', ['crash']],
+  ['an old event that overwrites a newer one', statuses, 'event-order:statuses.webhook', ['delay']],
+  ['a failed payment that is taken for a success', payouts, 'outside:payouts.request', ['external']],
+  ['a mail that is sent in a transaction', invitations, 'duplicate-effect:invitations.invite', ['commit']],
+])('finds %s', async (_, application, replay, faults) => {
+  expect(idsOf(await explore(application(false), { externals: providers, replay, faults }))).toEqual([
+    replay,
+  ]);
+});
+
+it('lets a token expire, and finds the race of two refreshes', async () => {
+  const replay = 'race:links.use-oauth.example.com';
+  expect(idsOf(await explore(links(false), { ...tokenProvider(), replay, faults: [] }))).toEqual([replay]);
 });
 
 it('lets two users race for a token that was sent in a mail', async () => {

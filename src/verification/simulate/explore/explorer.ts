@@ -5,15 +5,17 @@ import { type Evidence, type Explored, findingId } from '../report/finding.ts';
 import { endsSimulation, type Run } from '../run.ts';
 import type { FaultKind } from '../world.ts';
 import { Budget } from './budget.ts';
-import { type Candidate, movesClock, timerCall } from './candidate.ts';
+import { type Candidate, movesClock } from './candidate.ts';
 import { unfinishedWork } from './checks/check.ts';
 import { Comparison } from './comparison.ts';
 import { Coverage } from './coverage.ts';
 import { Examiner } from './examiner.ts';
 import { Findings } from './findings.ts';
+import { type Branch, Frontier } from './frontier.ts';
 import { limits } from './limits.ts';
 import { Sessions } from './sessions.ts';
 import { State } from './state.ts';
+import { passesDeadline, timerCall } from './timers.ts';
 import { Walk } from './walk.ts';
 
 export interface ExplorerOptions {
@@ -43,6 +45,7 @@ export class Explorer {
   readonly #random: Prng;
   readonly #coverage = new Coverage();
   readonly #findings = new Findings();
+  readonly #frontier = new Frontier();
   /** The operations that have ended a process. They are not called again. */
   readonly #fatal = new Set<string>();
   #isCutShort = false;
@@ -121,24 +124,37 @@ export class Explorer {
   }
 
   async #walkRepeatedly(): Promise<void> {
-    const { source, isFailure, until } = this.#options;
+    const { source } = this.#options;
     const coverage = this.#coverage;
 
     for (let index = 0, idleWalks = 0; !this.#isOver(); index++) {
       const { discoveries } = coverage;
-      const history: Step[] = [];
-      await this.#walk(index, history).catch((error: unknown) => this.#noteException(error, history));
+      await this.#walk(index);
+      if (!source.isScript) await this.#followBranches();
       idleWalks = coverage.discoveries === discoveries ? idleWalks + 1 : 0;
 
       const hasReachedAll = source.operations.every(({ name }) => coverage.hasSucceeded(name));
-      if (source.isScript || idleWalks >= this.#idleWalksAllowed(hasReachedAll)) return;
+      const isExhausted = idleWalks >= this.#idleWalksAllowed(hasReachedAll) && !this.#frontier.next;
+      if (source.isScript || isExhausted) return;
 
       // Exploration ends early once it has a failure to report and has tried every operation.
-      const hasFailed = [...this.#findings.confirmed.values()].some(isFailure);
-      const hasLookedOn =
-        this.#sessions.trials > limits.trialsPerOperationIfFailed * source.operations.length;
-      this.#isCutShort =
-        until === undefined && hasFailed && hasLookedOn && (hasReachedAll || idleWalks > 0);
+      this.#isCutShort = this.#hasEnoughToReport() && (hasReachedAll || idleWalks > 0);
+    }
+  }
+
+  #hasEnoughToReport(): boolean {
+    const { source, isFailure, until } = this.#options;
+    const hasFailed = [...this.#findings.confirmed.values()].some(isFailure);
+    const hasLookedOn =
+      this.#sessions.trials > limits.trialsPerOperationIfFailed * source.operations.length;
+    return until === undefined && hasFailed && hasLookedOn;
+  }
+
+  async #followBranches(): Promise<void> {
+    for (let count = 0; count < limits.branchesPerWalk; count++) {
+      const branch = this.#frontier.next;
+      if (branch === undefined || this.#isOver() || this.#hasEnoughToReport()) return;
+      await this.#walk(branch.walk, branch);
     }
   }
 
@@ -154,7 +170,32 @@ export class Explorer {
     return this.#options.source.operations.filter(({ method }) => method !== 'GET').length;
   }
 
-  async #walk(index: number, history: Step[]): Promise<void> {
+  /** Walks from the initial state, or from a branch that the walk of this index has passed. */
+  async #walk(index: number, branch?: Branch): Promise<void> {
+    const depth = Math.min(limits.depthBase + this.#writerCount, limits.depthMax);
+    const userCount = limits.usersOfWalks[index % limits.usersOfWalks.length] ?? 1;
+    const walk = new Walk({
+      coverage: this.#coverage,
+      frontier: this.#frontier,
+      random: this.#random,
+      ...(branch ? { depth: limits.branchDepth, userCount: 0 } : { depth, userCount }),
+    });
+
+    const history = [...(branch?.history ?? [])];
+    try {
+      if (branch) await this.#advance(history, walk.take(branch.candidate));
+      await this.#follow(walk, index, history);
+    } catch (error) {
+      await this.#noteException(error, history);
+    }
+  }
+
+  async #advance(history: Step[], call: Call): Promise<void> {
+    const needsFresh = this.#coverage.usesMemory.has(call.operation.name);
+    history.push(await this.#sessions.advance(history, call, needsFresh));
+  }
+
+  async #follow(walk: Walk, index: number, history: Step[]): Promise<void> {
     const { source, faults } = this.#options;
     const coverage = this.#coverage;
     const parts = {
@@ -165,12 +206,10 @@ export class Explorer {
       toleratesServerErrors: source.toleratesServerErrors ?? false,
       isOver: () => this.#isOver(),
     };
-    const depth = Math.min(limits.depthBase + this.#writerCount, limits.depthMax);
-    const walk = new Walk(coverage, this.#random, depth, index);
     const wants = (operation: CallableOperation): boolean => source.isScript || walk.wants(operation);
 
     while (!walk.isOver && !this.#isOver()) {
-      const { timers, ...known } = await this.#sessions.stateAfter(history);
+      const { timers, scheduleCount, ...known } = await this.#sessions.stateAfter(history);
       const hasSucceeded = (name: string): boolean => coverage.hasSucceeded(name);
       const proposed = await source.propose({
         ...known,
@@ -182,16 +221,18 @@ export class Explorer {
       });
 
       const examiner = new Examiner(new State(this.#sessions, this.#comparison, [...history]), parts);
-      const calls = [...proposed, ...timers.map(timerCall)].filter(({ operation }) => wants(operation));
+      const calls = [...proposed, ...timers.map(timerCall)].filter(
+        (call) => wants(call.operation) && !this.#isNeedless(call, walk, history),
+      );
       const candidates = await this.#tryEach(examiner, calls, history);
-      await examiner.examine(candidates);
+      await examiner.examine(candidates, scheduleCount);
+      for (const candidate of walk.branchesOf(candidates))
+        this.#frontier.offer({ walk: index, history: [...history], candidate });
 
       const next = source.isScript ? proposed[0] : walk.choose(candidates);
       if (proposed.length === 0 || this.#isOver()) return;
-      if (next === undefined) continue;
-
-      const needsFresh = coverage.usesMemory.has(next.operation.name);
-      history.push(await this.#sessions.advance(history, next, needsFresh));
+      if (next !== undefined) await this.#advance(history, next);
+      if (!source.isScript && this.#hasEnoughToReport()) walk.shorten();
     }
   }
 
@@ -207,12 +248,13 @@ export class Explorer {
       const { name, isPreparation } = call.operation;
       const isHopeless =
         this.#fatal.has(name) || (coverage.slowCounts.get(name) ?? 0) >= limits.slowCallsMax;
-      if (isPreparation || isHopeless || this.#isOver() || this.#isNeedlessRead(call, history)) continue;
+      if (isPreparation || isHopeless || this.#isOver()) continue;
 
       // Clocks cannot go back, so moving them costs a fresh start.
       if (movesClock(call)) {
         const isCovered = candidates.some((each) => each.call.operation.isTimer && each.isWriter);
-        if (!coverage.isDue(`clock ${history.at(-1)?.call.operation.name}`, isCovered ? 1 : 3)) continue;
+        const timesMax = isCovered || passesDeadline(call) ? 1 : 3;
+        if (!coverage.isDue(`${name} after ${history.at(-1)?.call.operation.name}`, timesMax)) continue;
       }
       const candidate = await examiner.tryAlone(call);
       if (candidate !== undefined && !call.isProbe) candidates.push(candidate);
@@ -220,15 +262,17 @@ export class Explorer {
     return candidates;
   }
 
-  /** Whether a read can be skipped: it has succeeded before, and its tables have not changed since. */
-  #isNeedlessRead({ operation: { name, method }, isProbe }: Call, history: readonly Step[]): boolean {
+  /** Whether a read or a sign-in can be skipped: it has succeeded, and its tables have not changed since. */
+  #isNeedless({ operation, isProbe }: Call, walk: Walk, history: readonly Step[]): boolean {
     const coverage = this.#coverage;
-    const isPlainRead = method === 'GET' && !isProbe && !coverage.cachedReads.has(name);
-    if (this.#options.source.isScript || !isPlainRead || !coverage.hasSucceeded(name)) return false;
+    const { name, method } = operation;
+    const isPlainRead = method === 'GET' && !coverage.cachedReads.has(name);
+    const isRoutine = !isProbe && (isPlainRead || walk.isSpareEntry(operation));
+    if (this.#options.source.isScript || !isRoutine || !coverage.hasSucceeded(name)) return false;
 
     const written = Object.keys(history.at(-1)?.written ?? {});
     const isAffected = written.some((table) => coverage.tablesOf(name).has(table.replace(/^[^.]*\./, '')));
-    return !isAffected && history.length % limits.unaffectedReadPeriod !== 0;
+    return !isAffected && history.length % limits.unaffectedCallPeriod !== 0;
   }
 
   /** An uncaught exception in a service ends its system, and so the walk. */

@@ -26,7 +26,13 @@ export const limits = {
   depthBase: 6,
   depthMax: 30,
   /** The number of users who sign up and sign in at the start of a walk. Walks cycle through this list. */
-  usersOfWalks: [3, 2, 1],
+  usersOfWalks: [3, 2, 6, 1],
+  fewUsersMax: 3,
+  /** The steps of a new kind that a walk may take on top of those. */
+  newStepsMax: 12,
+  /** The calls of a walk that begins at a branch, and how many such walks follow each ordinary one. */
+  branchDepth: 2,
+  branchesPerWalk: 8,
   /** How many steps at the start of a walk may fail to find a sign-up or sign-in call. */
   entryMissesMax: 3,
   /** How often a race with a consumer is tried, because events without a key go to random partitions. */
@@ -34,11 +40,17 @@ export const limits = {
   /** How many pairs of cached reads of one kind are checked for a shared entry. */
   cacheKeySamples: 4,
   /** How often a walk may repeat one operation to reach a quota. */
-  burstMax: 10,
+  burstMax: 12,
+  /** The repetition ends after this many steps at which no call came closer to a quota. */
+  burstMissesMax: 2,
+  /** How many rows of a read are searched for states and amounts. */
+  rowsPerReadMax: 8,
   /** How many pairs of calls of the same kind are run in both orders, to see if they behave differently. */
   pairSamples: 4,
-  /** A read whose tables the last step has not changed is tried at one step in this many. */
-  unaffectedReadPeriod: 4,
+  /** How many more are run if one call can disturb the other, each in other circumstances. */
+  circumstanceSamples: 60,
+  /** A read or a sign-in whose tables the last step has not changed is tried at one step in this many. */
+  unaffectedCallPeriod: 4,
   pointsPerCallMax: 40,
   /** How often undisturbed trials are repeated before a difference from them counts. */
   studyRuns: 8,
@@ -68,6 +80,11 @@ export const limits = {
   /** Lets a response that was already sent leave the process before it crashes. */
   crashDelayMs: 10,
   leaseStallMs: 9_000,
+  /** How long before a schedule is due a call begins that is to overlap it, or to end before it. */
+  overlapLeadMs: 300,
+  serialLeadMs: 20_000,
+  /** A deadline that is further ahead is not passed. */
+  deadlineMsMax: 400 * 24 * 3_600_000,
   clockErrorMs: 5_000,
   /** The successive waits that let leases and caches expire, and cleanup jobs run. */
   patienceMs: [0, 35_000, 50 * 60_000],

@@ -1,7 +1,7 @@
 import type { Aliases } from '../calls/aliases.ts';
 import type { Reply } from '../calls/call.ts';
 import { fieldsOf, jsonOf, leavesOf, parseIfJson } from '../calls/values.ts';
-import type { ReceivedRequest } from '../externals.ts';
+import type { ExternalServer } from '../externals.ts';
 import type { FaultPoint } from '../points.ts';
 import type { Row, Tables } from '../tables/store.ts';
 import type { StoryEvent } from '../world.ts';
@@ -20,6 +20,7 @@ export interface OutsideEffect {
   readonly body: unknown;
   /** What lets the API recognize a repeat. */
   readonly key: string | undefined;
+  readonly response: unknown;
 }
 
 /** What a trial did. */
@@ -36,8 +37,11 @@ export interface Observation {
   /** The values in the tables before the trial: texts as they are, and others as `<column>=<value>`. */
   readonly oldValues: ReadonlySet<string>;
   readonly unfinished: readonly string[];
+  /** The work that is due much later. A job is named once for each time that it was enqueued. */
   readonly timers: readonly string[];
   readonly durationMs: number;
+  /** The wall time at which the run began, plus the time that its history has skipped. */
+  readonly epochMs: number;
   readonly hasSkippedTime: boolean;
   readonly story: readonly StoryEvent[];
   /** Maps the ids in the event log, which are this run's, to the recorded ids in the other fields. */
@@ -84,9 +88,10 @@ const keyName = /idempot|dedup|(^|[-_])(reference|key)$|request[-_]?id/i;
 /**
  * Returns the outside requests that had an effect: no reads, and no repeats that the API would deduplicate.
  */
-export function effectsOf(host: string, requests: readonly ReceivedRequest[]): OutsideEffect[] {
+export function effectsOf(host: string, { accepted, responses }: ExternalServer): OutsideEffect[] {
   const effects = new Map<unknown, OutsideEffect>();
-  for (const [index, { method, path, headers, body: text }] of requests.entries()) {
+  for (const [index, received] of accepted.entries()) {
+    const { method, path, headers, body: text } = received;
     if (method === 'GET' || method === 'HEAD') continue;
     const isForm = headers['content-type']?.includes('x-www-form-urlencoded');
     const body = isForm ? Object.fromEntries(new URLSearchParams(text)) : parseIfJson(text);
@@ -98,7 +103,8 @@ export function effectsOf(host: string, requests: readonly ReceivedRequest[]): O
     // The last PUT or DELETE of a resource decides its state.
     const replaces = method === 'PUT' || method === 'DELETE';
     const identity = replaces ? path : key === undefined ? index : `${request} ${key}`;
-    if (replaces || !effects.has(identity)) effects.set(identity, { host, request, body, key });
+    const response = responses.get(received);
+    if (replaces || !effects.has(identity)) effects.set(identity, { host, request, body, key, response });
   }
   return [...effects.values()];
 }

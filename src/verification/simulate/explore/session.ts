@@ -5,6 +5,7 @@ import type { Run } from '../run.ts';
 import type { Tables } from '../tables/store.ts';
 import { limits } from './limits.ts';
 import { effectsOf, type Observation, oldValuesOf, rowsOnlyIn } from './observation.ts';
+import { deadlinesOf } from './timers.ts';
 import type { Timing } from './timing.ts';
 import { Trial } from './trial.ts';
 
@@ -41,6 +42,9 @@ export class Session {
     return this.aliases.toRecorded(this.#tables);
   }
 
+  /** The names of the deadlines in the rows after the history that are still ahead. */
+  readonly deadlines = (): string[] => [...deadlinesOf(this.#tables).keys()];
+
   async begin(recorded: InitialState | undefined): Promise<InitialState> {
     await this.#play((trial) => trial.settle(), false);
     this.#tables = await this.run.snapshot();
@@ -59,7 +63,10 @@ export class Session {
     const bodies = outside.map(({ body }) => ({ body }));
     const sent = mails().slice(mailCount);
     const secrets = secretsIn([...bodies, ...sent.map(({ text, html }) => text || html)]);
-    const written = { ...rowsOnlyIn(tables, this.#tables), secrets, outside: bodies };
+    const issued = [...this.run.externals.values()].flatMap(({ accepted, responses }) =>
+      accepted.map((request) => ({ path: request.path, body: responses.get(request) })),
+    );
+    const written = { ...rowsOnlyIn(tables, this.#tables), secrets, outside: bodies, issued };
     const result = { reply: replies[0] ?? { status: 0 }, written };
     this.#tables = tables;
     this.#restorers = undefined;
@@ -105,6 +112,7 @@ export class Session {
       story: [...run.world.story],
       timers,
       durationMs: Date.now() - startMs,
+      epochMs,
       hasSkippedTime,
       aliases,
     };
@@ -133,8 +141,8 @@ export class Session {
     run.world.onPoint = undefined;
     timing.noteDeferred(trial.deferredMs);
 
-    const outside = [...run.externals].flatMap(([origin, { accepted }]) =>
-      effectsOf(new URL(origin).host, accepted),
+    const outside = [...run.externals].flatMap(([origin, server]) =>
+      effectsOf(new URL(origin).host, server),
     );
     return { trial, replies, outside };
   }

@@ -66,13 +66,17 @@ export class Sessions {
 
   async stateAfter(
     history: readonly Step[],
-  ): Promise<{ given: unknown; tables: Tables; timers: string[] }> {
-    const { run, tables } = await this.#sessionAfter(history, false);
-    return {
-      given: this.#initial?.given,
-      tables,
-      timers: await run.inClient('A query', () => run.timers()),
-    };
+  ): Promise<{ given: unknown; tables: Tables; timers: string[]; scheduleCount: number }> {
+    const { run, tables, deadlines } = await this.#sessionAfter(history, false);
+    return run.inClient('A query', async () => {
+      const timers = [...new Set(await run.timers())];
+      return {
+        given: this.#initial?.given,
+        tables,
+        timers: [...timers, ...deadlines()],
+        scheduleCount: timers.length === 0 ? 0 : (await run.scheduleTimes()).length,
+      };
+    });
   }
 
   async close(): Promise<void> {

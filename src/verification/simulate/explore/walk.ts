@@ -1,12 +1,16 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { type Call, type CallableOperation, isSuccess } from '../calls/call.ts';
 import { jsonOf } from '../calls/values.ts';
-import { type Candidate, interleavingPointsOf, movesClock, overlapOf } from './candidate.ts';
+import { type Candidate, movesClock, overlapOf, tablesAt, writesAny } from './candidate.ts';
 import type { Coverage } from './coverage.ts';
+import type { Frontier } from './frontier.ts';
 import { limits } from './limits.ts';
+import { passesDeadline } from './timers.ts';
 
 /** An operation's first use in a walk is the one most likely to make others possible. */
 const firstUseBonus = 0.5;
+/** A kind of step that no walk has taken may lead to new states. */
+const noveltyBonus = 1.5;
 const entersAccount =
   /sign.?(up|in)|log.?in|register|create.?(user|account|session)$|^POST \S*\/(users|sessions)$/i;
 
@@ -16,68 +20,123 @@ const useOf = ({ call, alone }: Candidate): string =>
 
 const entryOf = ({ call }: Candidate): string => `${call.operation.name} ${jsonOf(call.input)}`;
 
+/** Whether a call reads a table that it writes, as one that enforces a quota does. */
+function mayHaveQuota(candidate: Candidate): boolean {
+  const read = tablesAt(candidate.alone.points.filter(({ kind }) => kind === 'read'));
+  return writesAny(candidate, read);
+}
+
+export interface WalkOptions {
+  readonly coverage: Coverage;
+  readonly frontier: Frontier;
+  readonly random: Prng;
+  /** The number of steps, apart from new ones and those that add users or approach a quota. */
+  readonly depth: number;
+  /** How many users sign up and sign in first. */
+  readonly userCount: number;
+}
+
+/** The repetition of one operation, for as long as it reads amounts that it has not read before. */
+interface Burst {
+  last: Candidate;
+  readonly amounts: Set<string>;
+  missesLeft: number;
+}
+
 /** Chooses the generated calls that lead from one state to the next. */
 export class Walk {
   readonly #coverage: Coverage;
+  readonly #frontier: Frontier;
   readonly #random: Prng;
-  readonly #mayBurst: boolean;
   readonly #userCount: number;
   readonly #uses = new Map<string, number>();
   /** The sign-ups and sign-ins that have been made for the walk's users. */
   readonly #entries = new Set<string>();
   #stepsLeft: number;
-  #burstLeft = 0;
+  #newStepCount = 0;
   #entryMisses = 0;
-  #last: Candidate | undefined;
+  #burst: Burst | undefined;
 
-  /** `index` counts the walks of an exploration. */
-  constructor(coverage: Coverage, random: Prng, depth: number, index: number) {
+  constructor({ coverage, frontier, random, depth, userCount }: WalkOptions) {
     this.#coverage = coverage;
+    this.#frontier = frontier;
     this.#random = random;
     this.#stepsLeft = depth;
-    this.#mayBurst = index % 2 === 1;
-    this.#userCount = limits.usersOfWalks[index % limits.usersOfWalks.length] ?? 1;
+    this.#userCount = userCount;
   }
 
-  /** Whether the next step may call this operation. A walk first adds its users, and may repeat one. */
-  wants(operation: CallableOperation): boolean {
-    if (this.#isEntering) return entersAccount.test(operation.name);
-    return this.#burstLeft <= 0 || operation.name === this.#last?.call.operation.name;
+  /**
+   * Whether the next step may call this operation. A walk first adds its users. On the way to a quota, it
+   * calls only the operations that may compete for it.
+   */
+  wants({ name, method }: CallableOperation): boolean {
+    if (this.#isEntering) return entersAccount.test(name);
+    if (this.#burst === undefined) return true;
+    return method !== 'GET' && writesAny(this.#burst.last, this.#coverage.tablesOf(name));
   }
 
   get #isEntering(): boolean {
-    return this.#entryMisses < limits.entryMissesMax;
+    return this.#userCount > 0 && this.#entryMisses < limits.entryMissesMax;
+  }
+
+  /** Whether an operation signs users up or in, although the walk has its users. */
+  isSpareEntry({ name }: CallableOperation): boolean {
+    return !this.#isEntering && entersAccount.test(name);
   }
 
   get isOver(): boolean {
-    return this.#stepsLeft <= 0;
+    return this.#stepsLeft <= 0 && this.#burst === undefined;
+  }
+
+  /** Gives up the steps that come on top of the walk's depth. */
+  shorten(): void {
+    this.#stepsLeft -= this.#newStepCount;
+    this.#newStepCount = 0;
+    this.#burst = undefined;
+  }
+
+  /** The calls that change the state, and that a later walk could therefore begin with. */
+  branchesOf(candidates: readonly Candidate[]): Candidate[] {
+    return this.#isEntering
+      ? []
+      : candidates.filter(({ call, isWriter }) => isWriter || passesDeadline(call));
   }
 
   /** Chooses the next call of the walk. Returns undefined if no call would lead to a new state. */
   choose(candidates: readonly Candidate[]): Call | undefined {
     const useful = candidates.filter((candidate) => this.#leadsOn(candidate));
-    if (this.#last !== undefined && this.#burstLeft > 0) return this.#repeat(this.#last, useful);
+    if (this.#burst !== undefined) return this.#repeat(this.#burst, useful);
 
     const isEntering = this.#isEntering;
     const eligible = isEntering ? useful.filter((candidate) => this.#addsUser(candidate)) : useful;
     const ranked = eligible.map((candidate) => ({ candidate, cost: this.#costOf(candidate) }));
     const chosen = ranked.sort((a, b) => a.cost - b.cost)[0]?.candidate;
-    if (!isEntering) this.#stepsLeft -= 1;
-    if (chosen === undefined) {
-      this.#entryMisses += 1;
-      return undefined;
-    }
 
-    if (this.#addsUser(chosen)) this.#entries.add(entryOf(chosen));
-    this.#uses.set(useOf(chosen), this.#usesOf(chosen) + 1);
-    this.#last = chosen;
+    const isFree = chosen !== undefined && this.#isNew(chosen) && this.#newStepCount < limits.newStepsMax;
+    if (!isEntering && isFree) this.#newStepCount += 1;
+    if (!isEntering && !isFree) this.#stepsLeft -= 1;
+    if (chosen !== undefined) return this.take(chosen);
+    this.#entryMisses += 1;
+    return undefined;
+  }
 
-    const checksFirst =
-      chosen.isWriter && interleavingPointsOf(chosen.alone).some(({ kind }) => kind === 'read');
-    const mayBurst = this.#mayBurst && !isEntering;
-    if (mayBurst && checksFirst && this.#coverage.isNew(`burst ${chosen.behaviour}`))
-      this.#burstLeft = limits.burstMax;
-    return chosen.call;
+  /** Makes a call the next step. */
+  take(candidate: Candidate): Call {
+    const { call, behaviour, labels, amounts } = candidate;
+    if (this.#addsUser(candidate)) this.#entries.add(entryOf(candidate));
+    this.#uses.set(useOf(candidate), this.#usesOf(candidate) + 1);
+    this.#frontier.take(candidate);
+
+    // A quota may apply to only one plan, and one of a seat for each user needs many users.
+    const mayBurst = !this.#isEntering && !call.operation.isTimer && mayHaveQuota(candidate);
+    const cases = [String(this.#userCount > limits.fewUsersMax), ...labels];
+    if (mayBurst && this.#coverage.isAnyDue(`burst ${behaviour}`, cases))
+      this.#burst = { last: candidate, amounts: new Set([amounts]), missesLeft: limits.burstMissesMax };
+    return call;
+  }
+
+  #isNew(candidate: Candidate): boolean {
+    return candidate.isWriter && this.#frontier.isNew(candidate);
   }
 
   #usesOf(candidate: Candidate): number {
@@ -91,12 +150,22 @@ export class Walk {
     return enters && this.#usesOf(candidate) < this.#userCount && !this.#entries.has(entryOf(candidate));
   }
 
-  #repeat(last: Candidate, candidates: readonly Candidate[]): Call | undefined {
-    const similarity = ({ call }: Candidate): number => overlapOf(call, last.call).length;
-    const [next] = candidates
-      .filter(({ isWriter }) => isWriter)
-      .sort((a, b) => similarity(b) - similarity(a));
-    this.#burstLeft -= next === undefined ? limits.burstMax / 3 : 1;
+  #repeat(burst: Burst, candidates: readonly Candidate[]): Call | undefined {
+    const { call: last, labels } = burst.last;
+    const goesOn = (candidate: Candidate): boolean =>
+      candidate.isWriter &&
+      candidate.call.operation === last.operation &&
+      !burst.amounts.has(candidate.amounts);
+    const similarity = (candidate: Candidate): number =>
+      overlapOf(candidate.call, last).length - (`${candidate.labels}` === `${labels}` ? 0 : 100);
+    const [next] = candidates.filter(goesOn).sort((a, b) => similarity(b) - similarity(a));
+
+    if (next === undefined) burst.missesLeft -= 1;
+    else {
+      burst.last = next;
+      burst.amounts.add(next.amounts);
+    }
+    if (burst.missesLeft <= 0 || burst.amounts.size > limits.burstMax) this.#burst = undefined;
     return next?.call;
   }
 
@@ -118,8 +187,8 @@ export class Walk {
   }
 
   /**
-   * Ranks a call, lowest first. Rarely used operations come early, and those that create nothing or delete
-   * come late.
+   * Ranks a call, lowest first. New steps and rarely used operations come early, and those that create
+   * nothing or delete come late.
    */
   #costOf(candidate: Candidate): number {
     const { call, alone } = candidate;
@@ -130,6 +199,7 @@ export class Walk {
     const onlyRemoves = Object.keys(alone.added).length === 0 && Object.keys(alone.removed).length > 0;
     const isRefused = !alone.replies.every(isSuccess);
     const penalty = onlyRemoves || isTimer || isRefused ? 1.5 : method === 'GET' ? 2 : 0;
-    return Math.min(uses, 1) * firstUseBonus + uses + penalty + 2.5 * this.#random.fraction();
+    const wear = this.#isNew(candidate) ? -noveltyBonus : Math.min(uses, 1) * firstUseBonus + uses;
+    return wear + penalty + 2.5 * this.#random.fraction();
   }
 }

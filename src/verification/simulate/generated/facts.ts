@@ -1,11 +1,13 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { type DescribedOperation, isSuccess, type Situation } from '../calls/call.ts';
 import { fieldsOf, leavesOf, wordsOf } from '../calls/values.ts';
+import { eventIdField, isWebhook } from '../calls/webhooks.ts';
 import { matchesPattern, rangeOf } from './scalars.ts';
 import type { Field } from './schema-values.ts';
 
 const rowsPerTableMax = 8;
 const factsPerValueMax = 60;
+const newEventChance = 0.7;
 
 /** A value that an earlier call had or returned, or that a row holds. */
 export interface Fact {
@@ -14,7 +16,9 @@ export interface Fact {
   readonly name: readonly string[];
   /** The words that name its entity, taken from its table or its operation. */
   readonly subject: readonly string[];
-  readonly origin: 'setup' | 'input' | 'response' | 'row';
+  readonly origin: 'setup' | 'input' | 'response' | 'row' | 'outside';
+  /** The operation that had it as an input. */
+  readonly inputOf?: string | undefined;
   /** The values of the same call or row. */
   readonly together: ReadonlySet<unknown>;
   /** How many newer calls of its operation, or newer rows of its table, there are. */
@@ -25,6 +29,8 @@ const identifier = /^(id|uuid|code|slug|key|token|ref|reference|number|sku|handl
 const party = /^(from|to|source|target|sender|recipient|owner|assignee|parent|other|payer|payee)$/;
 const loginField = /^(email|username|login|password|name)$/;
 const isParameter = (segment: string): boolean => /^[:{]/.test(segment);
+
+const wasIssued = ({ origin }: Fact): boolean => origin === 'response' || origin === 'outside';
 
 export const isSignIn = ({ name, path }: DescribedOperation): boolean =>
   /(sign|log).?in|session|authenticate|token/i.test(`${name.split('.').at(-1)} ${path}`);
@@ -38,7 +44,7 @@ export function factsOf({
   const add = (
     data: unknown,
     about: string,
-    rest: Pick<Fact, 'origin' | 'age'>,
+    rest: Pick<Fact, 'origin' | 'age' | 'inputOf'>,
     together = new Set(),
   ): void => {
     for (const leaf of leavesOf(data).slice(0, factsPerValueMax)) {
@@ -64,10 +70,13 @@ export function factsOf({
       const collection = path?.split('/').findLast((segment) => !isParameter(segment));
       const about = `${/\.(\w+)$/.exec(name ?? '')?.[1] ?? ''} ${collection}`;
       const together = new Set();
-      add(call.input, about, { origin: 'input', age }, together);
+      add(call.input, about, { origin: 'input', age, inputOf: name }, together);
       add(reply.body, about, { origin: 'response', age }, together);
       add(written.secrets, about, { origin: 'response', age }, together);
       add(written.outside, about, { origin: 'row', age }, together);
+      for (const { path: resource, body } of written.issued ?? []) {
+        if (typeof body === 'object') add(body, String(resource), { origin: 'outside', age }, together);
+      }
     }
   }
   return facts;
@@ -96,11 +105,22 @@ export class FactChooser {
     const isReference =
       isInPath || field.schema.format === 'uuid' || identifier.test(name.at(-1) ?? 'id') || party.test(key);
 
+    // A provider's event has a new id, and refers to what the provider has issued, under any name.
+    const isFromProvider = isWebhook(this.#operation) && !isInPath;
+    const isTopLevel = field.path.filter((part) => part !== 'body').length === 1;
+    if (isFromProvider && isTopLevel && eventIdField.test(key) && this.#random.chance(newEventChance))
+      return undefined;
+    const floorOf = ({ origin, name: words }: Fact): number =>
+      isFromProvider && isReference && origin === 'outside' && identifier.test(words.at(-1) ?? '') ? 4 : 0;
+
     const own = name.filter((word) => !identifier.test(word) && !party.test(word));
     const context = isInPath ? segments[position - 1] : own.length === 0 && this.#operation.path;
     const subject = [...own, ...wordsOf(context || '')];
     const scored = this.#facts
-      .map((fact) => ({ fact, score: relevance(fact, name, subject, isReference) }))
+      .map((fact) => ({
+        fact,
+        score: Math.max(relevance(fact, name, subject, isReference), floorOf(fact)),
+      }))
       .filter(({ fact, score }) => score > 0 && fits(fact.value, field, isReference))
       .map(({ fact, score }) => ({ fact, score: score + this.#preference(fact, isReference) }));
     const fact = scored.sort((a, b) => b.score - a.score)[0]?.fact;
@@ -118,10 +138,23 @@ export class FactChooser {
     const isTaken = others.length < this.#chosen.length && isReference;
     const isHash = origin === 'row' && name.includes('password');
     const takenPenalty = typeof value === 'string' ? 3 : 0.8;
+    const isRepeatedSignIn = origin !== 'setup' && !name.includes('password') && this.#hasSignedIn(value);
 
-    const bonus = (isRelated ? 2 : 0) + (origin === 'setup' ? 1 : 0);
-    const penalty = Math.min(age, 2) * 0.6 + (isTaken ? takenPenalty : 0) + (isHash ? 4 : 0);
+    const bonus = (isRelated ? 2 : 0) + (origin === 'setup' || origin === 'outside' ? 1 : 0);
+    const penalty =
+      Math.min(age, 2) * 0.6 +
+      (isTaken ? takenPenalty : 0) +
+      (isHash ? 4 : 0) +
+      (isRepeatedSignIn ? 1.5 : 0);
     return bonus - penalty + 2.5 * this.#random.fraction() ** 2;
+  }
+
+  /** Whether this is a sign-in that was made with the value before. Another user adds more to a walk. */
+  #hasSignedIn(value: Fact['value']): boolean {
+    const { name } = this.#operation;
+    return (
+      isSignIn(this.#operation) && this.#facts.some((fact) => fact.inputOf === name && fact.value === value)
+    );
   }
 
   #reuseChance(fact: Fact, name: readonly string[], isReference: boolean, isInPath: boolean): number {
@@ -130,7 +163,8 @@ export class FactChooser {
     if (!isReference) return 0.5;
 
     // An id that the service did not issue may be the caller's choice, such as that of a new order.
-    const isIssued = this.#facts.some(({ origin, value }) => origin === 'response' && value === fact.value);
+    const isIssued = this.#facts.some((other) => wasIssued(other) && other.value === fact.value);
+    if (isInPath && isIssued) return 0.98;
     return isInPath || isIssued ? 0.92 : 0.6;
   }
 }
@@ -152,7 +186,7 @@ function relevance(
   if (isSameSubject && hasSameEnding) return 5;
   if (isSameSubject && (isGeneric || identifier.test(last))) return 4;
   if (hasSameEnding) return isGeneric ? 3 : 2;
-  if (isReference && (isGeneric || identifier.test(last))) return fact.origin === 'response' ? 2.5 : 2;
+  if (isReference && (isGeneric || identifier.test(last))) return wasIssued(fact) ? 2.5 : 2;
   return name.length === 0 || (party.test(name.join()) && loginField.test(last)) ? 1.5 : 0;
 }
 

@@ -73,6 +73,21 @@ export function valueFor(root: JsonSchema, options: ValueOptions): unknown {
   return generate(root, [], 0);
 }
 
+/** Returns the copies of a value that have another choice in one field that is an enum or a boolean. */
+export function otherChoicesOf(root: JsonSchema, value: unknown, given: JsonSchema = root): unknown[] {
+  return choicesOf(given, root).flatMap((schema) => {
+    if (!isRecord(value)) {
+      const choices: readonly unknown[] = schema.enum ?? (schema.type === 'boolean' ? [true, false] : []);
+      return choices.filter((choice) => choice !== value);
+    }
+
+    const present = Object.entries(schema.properties ?? {}).filter(([name]) => name in value);
+    return present.flatMap(([name, field]) =>
+      otherChoicesOf(root, value[name], field).map((choice) => ({ ...value, [name]: choice })),
+    );
+  });
+}
+
 function preferNonNull<T>(
   choices: readonly T[],
   isNull: (choice: T) => boolean,

@@ -3,8 +3,9 @@ import { isRecord, jsonOf, leavesOf, mapLeaves } from '../calls/values.ts';
 import type { ScenarioSettings } from '../scenario.ts';
 import { callersOf } from './callers.ts';
 import { type Fact, FactChooser, factsOf, isSignIn } from './facts.ts';
+import { mirrorOf } from './mirror.ts';
 import { pick } from './scalars.ts';
-import { type Field, valueFor } from './schema-values.ts';
+import { type Field, otherChoicesOf, valueFor } from './schema-values.ts';
 
 const attemptsMax = 20;
 /** Once an operation has succeeded, it gets this many awkward inputs at each step, and in all. */
@@ -12,6 +13,8 @@ const probesPerStep = 4;
 const probesMax = 40;
 /** Two reads with different inputs show a cache whose key lacks a field. */
 const variedReadChance = 0.3;
+/** How many other choices of its enums and booleans a call is made with at one step. */
+const choicesPerStep = 3;
 /** Where there are public operations, one walk in this many calls the internal ones. */
 const internalWalkPeriod = 3;
 
@@ -84,17 +87,25 @@ export class GeneratedCalls implements CallSource {
     const isVaried = operation.method !== 'GET' || random.chance(variedReadChance);
     if (isVaried) calls.push(await this.#vary(first, operation, situation, facts));
 
+    if (first !== undefined && operation.method !== 'GET') {
+      const mirror = mirrorOf(first, callersOf(situation, this.#users), history);
+      if (mirror !== undefined && (await operation.accepts?.(mirror.input)) !== false) calls.push(mirror);
+      calls.push(...(await withOtherChoices(first, operation, random)));
+    }
+
     if (!situation.hasSucceeded(operation.name))
       calls.push(await this.generate(operation, situation, false, facts));
     else if (first !== undefined) calls.push(...(await this.#probes(first, operation, situation)));
     if (random.chance(0.15)) calls.push(await this.generate(operation, situation, true, facts));
 
     // Repeating a call reaches quotas, and repeating an earlier one shows what has changed since.
-    const earlier = history.findLast(({ call }) => call.operation === operation)?.call;
-    const isLatest = earlier === history.at(-1)?.call;
+    const step = history.findLast(({ call }) => call.operation === operation);
+    const earlier = step && { ...step.call, isMirror: undefined };
+    const isLatest = step === history.at(-1);
     if (isLatest) calls.push(await this.#vary(earlier, operation, situation, []));
-    if (isLatest) calls.push(...this.#asRivals(earlier, situation).slice(0, 1));
-    if (isLatest || random.chance(0.2)) calls.push(earlier);
+    if (isLatest) calls.push(...this.#asRivals(earlier, situation));
+    const followsDeletion = history.at(-1)?.call.operation.method === 'DELETE';
+    if (isLatest || followsDeletion || random.chance(0.2)) calls.push(earlier);
     return calls;
   }
 
@@ -104,11 +115,18 @@ export class GeneratedCalls implements CallSource {
     const latest = new Map(callersOf(knowledge, this.#users).map((caller) => [caller.name, caller]));
     latest.delete(call.caller.name);
 
-    const rivals = [...latest.values()];
-    const drawn = rivals.splice(knowledge.random.below(rivals.length || 1), 1);
+    // Those who have not yet made such a call come first, because each user may have only one turn.
+    const earlier = knowledge.history.filter((step) => step.call.operation === call.operation);
+    const ranked = [...latest.values()].map((caller) => {
+      const hasCalled = earlier.some((step) => step.call.caller?.name === caller.name);
+      return { caller, rank: knowledge.random.fraction() + (hasCalled ? 0.8 : 0) };
+    });
+
     const mayCompete = call.operation.method !== 'GET' && call.input !== undefined;
-    const callers = mayCompete ? [...drawn, ...rivals.slice(-1)] : drawn;
-    return callers.map((caller) => ({ ...call, caller }));
+    return ranked
+      .sort((a, b) => a.rank - b.rank)
+      .slice(0, mayCompete ? 2 : 1)
+      .map(({ caller }) => ({ ...call, caller }));
   }
 
   /**
@@ -208,6 +226,23 @@ export class GeneratedCalls implements CallSource {
     const owner = (creation ?? signed.at(-1))?.call.caller;
     return callers.findLast(({ name }) => name === owner?.name) ?? callers.at(-1);
   }
+}
+
+/** Returns copies of a call with other choices, each of which may take another path through its handler. */
+async function withOtherChoices(
+  call: Call,
+  operation: DescribedOperation,
+  random: Situation['random'],
+): Promise<Call[]> {
+  if (operation.input === undefined) return [];
+  const inputs = otherChoicesOf(operation.input, call.input);
+  const calls: Call[] = [];
+
+  while (inputs.length > 0 && calls.length < choicesPerStep) {
+    const [input] = inputs.splice(random.below(inputs.length), 1);
+    if ((await operation.accepts?.(input)) !== false) calls.push({ ...call, input });
+  }
+  return calls;
 }
 
 /** Fills in a field that must repeat the password. */

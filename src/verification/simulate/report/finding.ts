@@ -9,6 +9,9 @@ const failures = {
   crash:
     'Make the writes in one transaction before responding, and enqueue or publish in it what must follow. ' +
     "If a table may lose rows, list it in the scenario's ignore.",
+  batch:
+    'Mark each row when the batch takes it up, in place of a cursor over ids or times, which do not commit ' +
+    'in order. A cleanup must spare the rows of calls that are still running.',
   stall:
     'Other work has overtaken the call. Enqueue or publish in the transaction that writes what it needs.',
   instances: 'An instance keeps state in memory. Keep it in a table or the shared cache, or let it expire.',
@@ -16,7 +19,9 @@ const failures = {
     'Invalidate the entry after every write that changes it, and fill the cache only if nothing was ' +
     'invalidated since the read began. Or let its entries expire.',
   'cache-key': 'Put the user or the tenant, and each input that the result depends on, into the key.',
-  outside: 'Undo the earlier writes when the outside API fails, for example with a compensation.',
+  outside:
+    'Check the status of the response, and undo the earlier writes when the outside API fails, for example ' +
+    'with a compensation.',
   'duplicate-effect':
     'Send the same Idempotency-Key with every attempt, and send it outside any transaction.',
   'unknown-outcome':
@@ -24,6 +29,7 @@ const failures = {
   repeat:
     'Give it an idempotencyKey, or declare `idempotent: false`. A webhook must record the id of each event ' +
     'in the transaction that applies it.',
+  'event-order': 'Store the time or the sequence number of the last event, and ignore an older one.',
   clock: 'Order writes by a version or a counter in the database, not by the clocks of instances.',
   error: 'Handle this case, and refuse it with a declared failure or a status below 500.',
   background: 'Make the work succeed for this input, also when it runs a second time.',

@@ -66,7 +66,12 @@ export class PlatformWork implements BackgroundWork {
 
   async timers(): Promise<string[]> {
     const timers = (await this.#entries()).filter(isTimer);
-    return timers.length === 0 ? [] : [...new Set(timers.filter(isDelayedJob).map(timerOf)), clockTimer];
+    return timers.length === 0 ? [] : [...timers.filter(isDelayedJob).map(timerOf), clockTimer];
+  }
+
+  async scheduleTimes(): Promise<number[]> {
+    const schedules = (await this.#entries()).filter(({ kind }) => kind === 'schedule');
+    return schedules.map(({ at }) => Number(at));
   }
 
   async fire(timer: string): Promise<void> {

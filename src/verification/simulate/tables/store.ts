@@ -23,8 +23,10 @@ export interface BackgroundWork {
   readonly recoversSlowly?: boolean;
   /** A sentence for each piece of work that is running, due soon or failing. */
   unfinished(): Promise<string[]>;
-  /** The names of the work that is due much later, such as `job expire of orders`. */
+  /** The names of the work that is due much later, such as `job expire of orders`, once for each piece. */
   timers(): Promise<string[]>;
+  /** The wall time at which each schedule is due next. */
+  scheduleTimes?(): Promise<number[]>;
   /** Makes that work due now. Does nothing for a name that is not its own. */
   fire(timer: string): Promise<void>;
 }

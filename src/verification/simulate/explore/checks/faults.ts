@@ -1,10 +1,10 @@
 import { type Call, isSuccess, isUnknown } from '../../calls/call.ts';
-import { leavesOf } from '../../calls/values.ts';
-import { describePoint, isApplicationCommit } from '../../points.ts';
+import { jsonOf, leavesOf } from '../../calls/values.ts';
+import { describePoint, isApplicationCommit, isHandoff } from '../../points.ts';
 import { clockTimer } from '../../tables/platform-work.ts';
-import { type Comparison, differenceOf, lineOf } from '../comparison.ts';
+import { anyValue, type Change, type Comparison, differenceOf, lineOf } from '../comparison.ts';
 import { limits } from '../limits.ts';
-import { type Observation, type PassedPoint, subtract } from '../observation.ts';
+import { type Observation, type OutsideEffect, type PassedPoint, subtract } from '../observation.ts';
 import type { State } from '../state.ts';
 import type { Disturbance, Trial } from '../trial.ts';
 import {
@@ -18,8 +18,11 @@ import {
 } from './check.ts';
 
 const lenient = { ignoresCounters: true };
-const movesMoney =
-  /^POST \S*\/(charge|pay|payment|payout|transfer|refund|capture|debit|withdrawal)s?(\?|$)/i;
+const moneyResource = 'charge|pay|payment|payout|transfer|refund|capture|debit|withdrawal|disbursement';
+const movesMoney = new RegExp(`^POST \\S*/(${moneyResource})s?(\\?|$)`, 'i');
+const buys = /^POST \S*\/(purchase|order|shipment|label|booking|subscription)s?(\?|$)/i;
+const sendsMessage = /mail|sms|message|notif|push|slack|send/i;
+const tracks = /analytic|track|metric|\blogs?\b|event|hook/i;
 
 /** Checks that a briefly stalled call has its usual effect, unless it reports a failure to its caller. */
 export const survivesStall =
@@ -154,6 +157,9 @@ async function interrupt(
   const matches = allowed.filter(
     (each) => differingTables(comparison, found, [each], lenient, 'rows').length === 0,
   );
+  if (fault === '500' && isTakenForSuccess(comparison, call, found, once))
+    return { ...violation, check: 'outside', title: `${title}, and took that for a success` };
+
   if (isOutside && matches.length === 0) {
     const hasLeftRows = fault === '500' && isAbandoned(comparison, found);
     return hasLeftRows ? { ...violation, check: 'outside' } : undefined;
@@ -162,12 +168,73 @@ async function interrupt(
   // A caller that was told of a failure, or that the work is pending, expects no complete effect.
   if (!isRetried && comparison.response(call, found) !== comparison.response(call, once)) return undefined;
 
-  const requests = new Set(comparison.requests(found).map(lineOf));
-  const isComplete = ([, other]: Allowed[number]): boolean =>
-    comparison.requests(other).every((request) => requests.has(lineOf(request))) &&
-    other.timers.every((timer) => timer === clockTimer || found.timers.includes(timer));
-  if (!matches.some(isComplete)) return isOutside ? undefined : { ...violation, check: 'crash' };
-  return repeatedRequest(comparison, violation, matches);
+  if (!matches.some(([, other]) => isComplete(comparison, found, other, once)))
+    return isOutside ? undefined : { ...violation, check: 'crash' };
+
+  // Only a transaction that runs again can repeat a request when nothing has been committed or sent again.
+  const earlier = found.points.slice(0, found.points.indexOf(found.struck));
+  const isInTransaction =
+    fault === 'rollback' && !isRetried && !earlier.some(({ kind }) => kind === 'commit');
+  return repeatedRequest(comparison, violation, matches, isInTransaction);
+}
+
+/** Whether an outside request comes after one commit that hands work off, and one that takes it up. */
+function sendsInBackground({ points }: Observation): boolean {
+  const earlier = points.slice(0, points.findLastIndex(({ kind }) => kind === 'request') + 1);
+  return earlier.filter((point) => point.phase === 'after' && isHandoff(point)).length > 1;
+}
+
+/**
+ * Whether a trial has all the delayed jobs and outside requests of an undisturbed one. For a call that has
+ * run twice, a handler may make a request once if it is a best-effort message, or names nothing new.
+ */
+function isComplete(
+  comparison: Comparison,
+  found: Observation,
+  other: Observation,
+  once: Observation,
+): boolean {
+  const requests = comparison.requests(found);
+  const lines = new Set(requests.map(lineOf));
+  const isExcused = (request: Change): boolean => {
+    const target = `${request.table} ${request.cells[0]}`;
+    const isBestEffort = sendsMessage.test(target) || tracks.test(target);
+    const namesNewRow = request.cells.some((cell) => cell.endsWith(`=${anyValue}`));
+    return lines.has(lineOf(request)) && !sendsInBackground(once) && (isBestEffort || !namesNewRow);
+  };
+
+  return (
+    subtract(comparison.requests(other), requests, lineOf).every(isExcused) &&
+    subtract(other.timers, found.timers).every((timer) => timer === clockTimer)
+  );
+}
+
+/** Whether a payment has failed, but the application behaves exactly as if it had succeeded. */
+function isTakenForSuccess(
+  comparison: Comparison,
+  call: Call,
+  found: Observation,
+  once: Observation,
+): boolean {
+  const pays = ({ outside }: Observation): boolean =>
+    outside.some(({ request }) => movesMoney.test(request));
+  const rows = comparison.rows(once);
+  // An application may leave both cases pending, for a webhook or a later job to resolve.
+  const saysDone = /"(paid|sent|succe|complete|done|refunded|captured|confirmed|settled)/i.test(
+    rows
+      .filter(({ sign }) => sign === '+')
+      .map(lineOf)
+      .join(),
+  );
+
+  return (
+    pays(once) &&
+    !pays(found) &&
+    saysDone &&
+    found.timers.length <= once.timers.length &&
+    comparison.response(call, found) === comparison.response(call, once) &&
+    differenceOf(comparison.rows(found), rows).length === 0
+  );
 }
 
 /** Whether an outside payment succeeded, but the application behaves exactly as if it had been declined. */
@@ -212,13 +279,14 @@ function isAbandoned(comparison: Comparison, found: Observation): boolean {
 }
 
 /**
- * Checks an outside request that was repeated. That is a failure only if the request moves money, or if its
- * idempotency key does not prevent the duplicate.
+ * Checks an outside request that was repeated. That is a failure only if the request costs money, if its
+ * idempotency key does not prevent the duplicate, or if it sends a message from within a transaction.
  */
 function repeatedRequest(
   comparison: Comparison,
   violation: Omit<Violation, 'check'>,
   matches: Allowed,
+  isInTransaction: boolean,
 ): Violation | undefined {
   const { found, allowed } = violation;
   const count = comparison.requests(found).length;
@@ -231,11 +299,18 @@ function repeatedRequest(
         outside.filter(({ request }) => request === group[0]?.request).length < group.length,
     );
   const repeated = groups.filter((group) => group.length > 1 && exceeds(group, matches));
-  const harmful = repeated.find(
-    (group) =>
-      exceeds(group, allowed) &&
-      group.every(({ key, request }) => key !== undefined || movesMoney.test(request)),
-  );
+  const doesHarm = (group: readonly OutsideEffect[]): boolean => {
+    // A provider that recognizes a repeated order by its content responds as it did the first time.
+    const hasCreatedTwo = new Set(group.map(({ response }) => jsonOf(response))).size > 1;
+    return group.every(
+      ({ host, request, key }) =>
+        key !== undefined ||
+        movesMoney.test(request) ||
+        (hasCreatedTwo && buys.test(request)) ||
+        (isInTransaction && sendsMessage.test(`${host} ${request}`)),
+    );
+  };
+  const harmful = repeated.find((group) => exceeds(group, allowed) && doesHarm(group));
   const [effect] = harmful ?? repeated[0] ?? [];
   if (effect === undefined) return undefined;
 

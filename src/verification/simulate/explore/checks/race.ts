@@ -1,8 +1,9 @@
-import { type Call, isSuccess, isUnknown } from '../../calls/call.ts';
+import { type Call, isSuccess, isUnknown, type Reply } from '../../calls/call.ts';
+import { fieldsOf, leavesOf } from '../../calls/values.ts';
 import { isApplicationCommit, isBookkeeping, isHandoff, isPlatformTable } from '../../points.ts';
 import type { Change, Comparison } from '../comparison.ts';
 import { limits } from '../limits.ts';
-import { type Observation, type PassedPoint, subtract } from '../observation.ts';
+import { type Observation, type PassedPoint, rowsOnlyIn, subtract } from '../observation.ts';
 import type { State } from '../state.ts';
 import {
   type Allowed,
@@ -34,6 +35,8 @@ interface SerialResults {
 }
 
 const signsOut = /(sign|log).?(out|off)/i;
+const singleUse = /reveal|burn|consume|dequeue|secret/i;
+const secretField = /token|secret|password|ciphertext|jwt/i;
 
 /** Locks in Redis commonly last for up to 30 s. */
 const redisLockStallMs = 31_000;
@@ -139,10 +142,12 @@ async function judge(
   const isExcused = isSignedOut && mayFinishSignedOut(race);
   const leniency = { ignoresCounters: hasLoser || isSignedOut };
   const tables = differingTables(comparison, found, allowed, leniency, part);
-  if (tables.length > 0 || haveBothWon(comparison, serial, found)) {
+  if (tables.length > 0 || haveBothWon(comparison, race, serial, found)) {
     if (hasAdapted(comparison, race, serial, found)) return undefined;
     if (isExcused) return undefined;
-    if (hasLoser && hasCompensated(found, allowed)) return { ...violation, check: 'residue' };
+    const winner = heldGaveWay ? serial.otherAlone : serial.heldAlone;
+    const hasCleanedUp = hasLoser && hasCompensated(found, allowed) && !hasSpoiled(found, winner, tables);
+    if (hasCleanedUp) return { ...violation, check: 'residue' };
     return { ...violation, check: 'race', subject: subjectOf(race) };
   }
 
@@ -179,8 +184,16 @@ function respondSerially(
   return respondsAs(serial.heldFirst, 0) || respondsAs(serial.otherFirst, 1);
 }
 
-/** Whether two calls that exclude each other were both accepted, and one has overwritten the other. */
-function haveBothWon(comparison: Comparison, serial: SerialResults, found: Observation): boolean {
+/**
+ * Whether two calls that exclude each other were both accepted, and one has overwritten the other, or both
+ * have received what may be handed out once.
+ */
+function haveBothWon(
+  comparison: Comparison,
+  race: Race,
+  serial: SerialResults,
+  found: Observation,
+): boolean {
   const { heldAlone, otherAlone, heldFirst, otherFirst } = serial;
   const allSucceed = ({ replies }: Observation): boolean => replies.every(isSuccess);
   const commitsOf = ({ points }: Observation): number =>
@@ -189,7 +202,20 @@ function haveBothWon(comparison: Comparison, serial: SerialResults, found: Obser
   const areExclusive =
     allSucceed(heldAlone) && allSucceed(otherAlone) && ![heldFirst, otherFirst].some(allSucceed);
   const haveBothWritten = commitsOf(found) >= commitsOf(heldAlone) + commitsOf(otherAlone);
-  return areExclusive && allSucceed(found) && haveBothWritten && !comparison.isSame(heldAlone, otherAlone);
+  if (!areExclusive || !allSucceed(found)) return false;
+  if (haveBothWritten && !comparison.isSame(heldAlone, otherAlone)) return true;
+
+  const receives = (call: Call, index: number, alone: Observation): boolean =>
+    handsOut(call, found.replies[index]) &&
+    comparison.response(call, found, index) === comparison.response(call, alone);
+  return receives(race.held, 0, heldAlone) && receives(race.other, 1, otherAlone);
+}
+
+/** Whether a response has a secret, or is the content that a call uses up. */
+function handsOut({ operation }: Call, reply: Reply | undefined): boolean {
+  const texts = leavesOf(reply?.body).filter(({ value }) => typeof value === 'string');
+  const usesUp = singleUse.test(operation.name.split('.').at(-1) ?? '');
+  return texts.some((leaf) => usesUp || secretField.test(fieldsOf(leaf).at(-1) ?? ''));
 }
 
 /** Whether the held call would have been refused as unauthenticated, had it come after the other. */
@@ -250,6 +276,19 @@ function hasAdapted(
   const usual = comparison.changes(heldAlone);
   const written = subtract(cellsOf(usual, false), cellsOf(usual, true));
   return subtract(written, cellsOf(comparison.changes(found), false)).length > 0;
+}
+
+/**
+ * Whether the loser of a race had nothing to undo, and its only write has changed the row that the winner
+ * wrote, as a failed refresh does that marks the renewed token as revoked.
+ */
+function hasSpoiled(found: Observation, winner: Observation, tables: readonly string[]): boolean {
+  const effectCountOf = ({ points, outside }: Observation): number =>
+    outside.length + points.filter((point) => isApplicationCommit(point) && point.phase === 'after').length;
+  const isWinnersRow = (table: string): boolean =>
+    table in found.removed && !(table in rowsOnlyIn(found.removed, winner.removed));
+
+  return effectCountOf(found) === effectCountOf(winner) + 1 && tables.some(isWinnersRow);
 }
 
 /**

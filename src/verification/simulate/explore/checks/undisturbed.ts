@@ -1,4 +1,4 @@
-import { type Call, type DescribedOperation, isSuccess, isUnknown } from '../../calls/call.ts';
+import { type Call, isSuccess, isUnknown } from '../../calls/call.ts';
 import { fieldsOf, leavesOf } from '../../calls/values.ts';
 import { describeCall } from '../../report/describe.ts';
 import { limits } from '../limits.ts';
@@ -39,34 +39,6 @@ export const repeatsSafely =
       found,
       allowed,
     };
-  };
-
-const webhookName = /web.?hook/i;
-const eventIdField = /^((event|delivery)_?)?id$/i;
-
-/** Whether a call delivers a provider's event, as opposed to managing a user's own webhooks. */
-export function deliversEvent({ operation, input, caller }: Call): boolean {
-  const { name, method, path = '' } = operation as Partial<DescribedOperation>;
-  const route = `${name} ${path}`;
-  const fields = Object.keys(Object(Object(input).body ?? input));
-  const hasEventId = fields.some((field) => eventIdField.test(field) && !route.includes(`:${field}`));
-  const isSignedIn = caller?.token !== undefined || caller?.user !== undefined;
-  return method === 'POST' && webhookName.test(route) && hasEventId && !isSignedIn;
-}
-
-/**
- * Providers deliver an event at least once, so a webhook does not change an existing row at each delivery.
- * It may add one, as a log of deliveries does.
- */
-export const takesEventOnce =
-  (call: Call): Check =>
-  async (state) => {
-    const violation = await repeatsSafely(call)(state);
-    if (violation === undefined) return undefined;
-
-    const { found, allowed } = violation;
-    const tables = differingTables(state.comparison, found, allowed, { ignoresCounters: true }, 'rows');
-    return tables.some((table) => table in found.removed) ? violation : undefined;
   };
 
 /** A duplicate of an idempotent POST that arrives after a later call does not undo that call. */

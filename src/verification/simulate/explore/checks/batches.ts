@@ -1,0 +1,127 @@
+import { type Call, isSuccess } from '../../calls/call.ts';
+import { isApplicationCommit, isHandoff } from '../../points.ts';
+import {
+  type Candidate,
+  interleavingPointsOf,
+  movesClock,
+  tablesAt,
+  writtenTablesOf,
+} from '../candidate.ts';
+import { limits } from '../limits.ts';
+import type { Observation, PassedPoint } from '../observation.ts';
+import { passesDeadline, scheduleApproach, scheduleRun } from '../timers.ts';
+import { type Allowed, type Check, differingTables, nameOf, placeOf } from './check.ts';
+
+/** A call that overlaps a batch: a schedule or an export, which takes up the rows that such calls write. */
+interface BatchRace {
+  readonly held: Call;
+  readonly point: PassedPoint;
+  /** The index of the schedule, if the batch is one. */
+  readonly schedule: number | undefined;
+  /** A later run of the batch, which should take up what the first one has left. */
+  readonly nextBatch: Call;
+}
+
+export interface BatchCheck {
+  /** Equal for checks that do the same with a call of the same behaviour. */
+  readonly key: string;
+  readonly point: PassedPoint;
+  readonly check: Check;
+}
+
+const lowerBound = /\s>=?\s|\sbetween\s/i;
+
+/** Whether a call may keep a cursor: it reads and writes a table that the writer does not write. */
+function mayExport({ call, alone }: Candidate, writer: Candidate): boolean {
+  const read = tablesAt(alone.points.filter(({ kind }) => kind === 'read'));
+  const sources = writtenTablesOf(writer.alone);
+  const hasCursor = [...writtenTablesOf(alone)].some((table) => read.has(table) && !sources.has(table));
+  return !call.operation.isTimer && hasCursor && !writer.alone.points.some(isHandoff);
+}
+
+/** Returns the checks in which the writer overlaps the other call, if that is a batch of its rows. */
+export function overlapsBatch(writer: Candidate, other: Candidate, scheduleCount: number): BatchCheck[] {
+  const { call: held, alone } = writer;
+  const isSchedule = movesClock(other.call) && !passesDeadline(other.call);
+  if (held.operation.isTimer || !(isSchedule || mayExport(other, writer))) return [];
+
+  const commits = alone.points.filter(isApplicationCommit);
+  const written = writtenTablesOf(alone);
+  const uses = other.alone.points.filter(({ tables }) => tables.some((table) => written.has(table)));
+  const followsCursor = uses.some(({ kind, detail = '' }) => kind === 'read' && lowerBound.test(detail));
+  const halfway = interleavingPointsOf(alone).filter(isApplicationCommit);
+  const points = [
+    ...(followsCursor ? commits.slice(0, 1) : []),
+    ...(isSchedule && uses.length > 0 ? halfway.slice(0, 2) : []),
+  ];
+
+  const nextBatch = other.call;
+  const schedules = isSchedule ? [...Array(scheduleCount).keys()] : [undefined];
+  return points.flatMap((point) =>
+    schedules.map((schedule) => ({
+      key: `${nextBatch.operation.name} ${schedule} ${point.label}`,
+      point,
+      check: catchesUp({ held, point, schedule, nextBatch }),
+    })),
+  );
+}
+
+/**
+ * Checks that after a batch that overlapped a call, the next batch leaves the rows of some serial order. A
+ * call that is held before its commit is overtaken by a second one, whose row may move a cursor past its own.
+ */
+const catchesUp =
+  (race: BatchRace): Check =>
+  async (state) => {
+    const { held, point, schedule, nextBatch } = race;
+    const batch = schedule === undefined ? nextBatch : scheduleRun(schedule);
+    const approach = (leadMs: number): Call[] =>
+      schedule === undefined ? [] : [scheduleApproach(schedule, leadMs)];
+    const overtaking = point.phase === 'before' ? [held] : [];
+    const calls = [held, ...overtaking];
+
+    const found = await state.observe(async (trial) => {
+      for (const call of approach(limits.overlapLeadMs)) await trial.send(call, 0);
+      trial.plan(point, async (process, { label }) => {
+        // SQLite has one writer at a time, so there the transaction begins late instead.
+        if (point.isExclusive) trial.run.world.forcedFailure = 'rollback';
+        trial.tell(process, `holds ${held.operation.name} ${label}`);
+        for (const call of overtaking)
+          await Promise.race([trial.send(call, 1), trial.sleep(limits.blockedMs)]);
+        await Promise.race([trial.send(batch, 1), trial.sleep(limits.stallMs)]);
+        trial.tell(process, `lets ${held.operation.name} go on`);
+      });
+      await trial.call(held);
+      await trial.call(nextBatch);
+    });
+    if (found.struck === undefined || !isUneventful(found)) return undefined;
+
+    const allowed: Allowed[number][] = [];
+    for (let count = 0; count <= calls.length; count++) {
+      const actions = [...approach(limits.serialLeadMs), ...calls.toSpliced(count, 0, batch), nextBatch];
+      const order = await state.serial(...actions);
+      allowed.push([`${count} of the calls before ${nameOf(batch)}`, order]);
+      const differing = differingTables(
+        state.comparison,
+        found,
+        allowed,
+        { ignoresCounters: true },
+        'rows',
+      );
+      if (differing.length === 0 || !isUneventful(order)) return undefined;
+    }
+
+    const others = overtaking.length > 0 ? `A second ${nameOf(held)} and ${nameOf(batch)}` : 'A schedule';
+    const cause = `${others} ran while ${nameOf(held)} was held ${placeOf(found)}`;
+    return {
+      check: 'batch',
+      subject: held.operation.name,
+      title: `${cause}, and the next run did not catch up`,
+      calls: [...calls, batch, nextBatch],
+      found,
+      allowed,
+    };
+  };
+
+const isUneventful = ({ replies, unfinished }: Observation): boolean =>
+  replies.every(isSuccess) && unfinished.length === 0;

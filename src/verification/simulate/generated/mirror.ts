@@ -1,0 +1,59 @@
+import { type Call, type Caller, isSuccess, type Step } from '../calls/call.ts';
+import { fieldsOf, leavesOf, mapLeaves } from '../calls/values.ts';
+
+const referenceField = /(^id|Id|_id|^from|^to|^source|^target)$/;
+
+/**
+ * Returns a call with the roles in it exchanged: Bob invites Ada where Ada invited Bob, or B moves into A
+ * where A moved into B. Two such calls write different rows, and each may pass a check that the other breaks.
+ */
+export function mirrorOf(
+  call: Call,
+  callers: readonly Caller[],
+  history: readonly Step[],
+): Call | undefined {
+  return withCallerExchanged(call, callers, history) ?? withReferencesExchanged(call);
+}
+
+function withCallerExchanged(
+  call: Call,
+  callers: readonly Caller[],
+  history: readonly Step[],
+): Call | undefined {
+  if (call.caller === undefined) return undefined;
+  const own = identifiersOf(call.caller, history);
+  const values = new Set(leavesOf(call.input).map(({ value }) => value));
+
+  for (const caller of callers.toReversed()) {
+    for (const [place, theirs] of identifiersOf(caller, history)) {
+      const ours = own.get(place);
+      if (ours === undefined || ours === theirs || !values.has(theirs)) continue;
+      return { ...call, caller, input: exchange(call.input, theirs, ours), isMirror: true };
+    }
+  }
+  return undefined;
+}
+
+/** The values that stand for a user, by the place where each was seen. */
+function identifiersOf({ name, user }: Caller, history: readonly Step[]): Map<string, unknown> {
+  const entries = history.filter(
+    ({ call, reply }) =>
+      isSuccess(reply) && !call.caller && leavesOf(call.input).some(({ value }) => value === name),
+  );
+  const returned = entries.flatMap(({ call, reply }) =>
+    leavesOf(reply.body).map(({ path, value }) => [`${call.operation.name} ${path}`, value] as const),
+  );
+  return new Map([['name', user?.id ?? name], ...returned]);
+}
+
+function withReferencesExchanged(call: Call): Call | undefined {
+  const references = leavesOf(call.input).filter((leaf) =>
+    referenceField.test(fieldsOf(leaf).at(-1) ?? ''),
+  );
+  const [one, other] = references.slice(-2).map(({ value }) => value);
+  if (one === other || typeof one !== typeof other) return undefined;
+  return { ...call, input: exchange(call.input, one, other), isMirror: true };
+}
+
+const exchange = (input: unknown, one: unknown, other: unknown): unknown =>
+  mapLeaves(input, (leaf) => (leaf === one ? other : leaf === other ? one : leaf));
