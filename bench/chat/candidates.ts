@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { ServiceProcess } from 'holdfast/service/testing';
-import { Guests } from '../../systems/barbershop/load/guests.ts';
+import { LoadUsers } from '../../systems/barbershop/load/guests.ts';
 import { cpuUsOf, startChild } from '../measure/child.ts';
 import { Members, type Seat } from './members.ts';
 import type { Crowd } from './settings.ts';
@@ -46,7 +46,7 @@ export async function startChat(name: string, authen: ServiceProcess, folder: st
     env: { ...productionSettings, AUTHEN_ADDRESS: authen.address, HOLDFAST_DATA: folder },
   });
   await chat.start();
-  const guests = new Guests({ authen: authen.url, chat: chat.url });
+  const guests = new LoadUsers({ authen: authen.url, chat: chat.url });
   const nick = name.replaceAll(/\W/g, '');
   const customer = await guests.join(`${nick}-c`, 'customer');
   const employee = await guests.join(`${nick}-e`, 'employee');

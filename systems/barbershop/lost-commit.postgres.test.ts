@@ -1,13 +1,13 @@
 import { createHash } from 'node:crypto';
 import { FaultyProxy, PostgresCluster } from 'holdfast/database/testing/postgres';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { SignedIn } from './authen/testing/instances.ts';
+import type { SignedInTestUser } from './authen/testing/instances.ts';
 import { ChatInstances } from './chat/testing/chat-instances.ts';
 
 let cluster: PostgresCluster;
 let proxy: FaultyProxy;
 let chat: ChatInstances;
-let ben: SignedIn;
+let ben: SignedInTestUser;
 
 beforeAll(async () => {
   cluster = await PostgresCluster.start({ replicas: 0 });

@@ -1,5 +1,5 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import type { Arrived, Json, Schema } from '../../foundation/schema/index.ts';
+import type { DecodedOutput, Json, Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
 import { unknownOptions } from '../background/index.ts';
@@ -70,7 +70,7 @@ interface Compensation<Result> {
   readonly compensationKey: string;
 }
 
-type Stored<Result, Declared> = Declared extends Schema ? Arrived<Declared> : Json<Result>;
+type Stored<Result, Declared> = Declared extends Schema ? DecodedOutput<Declared> : Json<Result>;
 type Arriving<Value, IsDated> = Json<Value, IsDated extends true ? Date : never>;
 
 export interface ParticipantCall<Context> {

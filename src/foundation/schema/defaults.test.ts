@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { withDates, withDefaults } from './index.ts';
+import { withDates, withSchemaDefaults } from './index.ts';
 
 const Seats = z.object({ seats: z.int().default(1) });
 const Room = v.object({ seats: v.optional(v.number(), 1) });
@@ -33,7 +33,7 @@ it.each([
     { cents: 500, name: 'ada', removed: true, seats: 1 },
   ],
 ])('adds the defaults for %s', (_, schema, stored, expected) => {
-  expect(withDefaults(schema, Object.freeze(stored))).toEqual(expected);
+  expect(withSchemaDefaults(schema, Object.freeze(stored))).toEqual(expected);
 });
 
 it.each([
@@ -47,5 +47,5 @@ it.each([
     { count: 3 },
   ],
 ])('returns the stored object if no field is absent (%#)', (schema, stored) => {
-  expect(withDefaults(schema, stored)).toBe(stored);
+  expect(withSchemaDefaults(schema, stored)).toBe(stored);
 });

@@ -12,7 +12,7 @@ type Fields = Readonly<Record<string, unknown>>;
  * Returns stored JSON with the defaults of the fields that it lacks, or the same object if it lacks none.
  * An object that is transformed as a whole is left alone, because its stored fields are not the schema's.
  */
-export function withDefaults(schema: Schema | undefined, json: unknown): unknown {
+export function withSchemaDefaults(schema: Schema | undefined, json: unknown): unknown {
   if (schema === undefined || typeof json !== 'object' || json === null) return json;
 
   const parts = schemaDefinitionOf(schema);
@@ -21,17 +21,18 @@ export function withDefaults(schema: Schema | undefined, json: unknown): unknown
   if (isTransformed) return json;
 
   const inner = parts.innerType ?? parts.wrapped ?? (parts.type === 'pipe' ? parts.out : undefined);
-  if (inner !== undefined) return withDefaults(inner, json);
-  if (parts.type === 'intersection') return withDefaults(parts.right, withDefaults(parts.left, json));
+  if (inner !== undefined) return withSchemaDefaults(inner, json);
+  if (parts.type === 'intersection')
+    return withSchemaDefaults(parts.right, withSchemaDefaults(parts.left, json));
 
   if (Array.isArray(json)) {
-    const items = json.map((item) => withDefaults(parts.element ?? parts.item, item));
+    const items = json.map((item) => withSchemaDefaults(parts.element ?? parts.item, item));
     return items.every((item, index) => item === json[index]) ? json : items;
   }
 
   const fields = json as Fields;
   const changed = Object.entries(fieldSchemasOf(parts, fields)).flatMap(([name, field]) => {
-    const value = Object.hasOwn(fields, name) ? withDefaults(field, fields[name]) : defaultOf(field);
+    const value = Object.hasOwn(fields, name) ? withSchemaDefaults(field, fields[name]) : defaultOf(field);
     return value === undefined || value === fields[name] ? [] : [[name, value]];
   });
   return changed.length === 0 ? json : { ...json, ...Object.fromEntries(changed) };

@@ -6,7 +6,11 @@ import type { FieldPath } from './schema.ts';
  * Returns the path of the first field in which `arrived` differs from `sent`. An object with `toJSON` may
  * arrive as the result of that method, and so may a `Date` unless `keepsDates` is set.
  */
-export function differenceOf(sent: unknown, arrived: unknown, keepsDates: boolean): FieldPath | undefined {
+export function firstDifferingField(
+  sent: unknown,
+  arrived: unknown,
+  keepsDates: boolean,
+): FieldPath | undefined {
   const compare = (left: unknown, right: unknown, depth: number): FieldPath | undefined => {
     if (left === right || Object.is(left, right)) return undefined;
     if (!isObject(left) || depth > limits.depthMax) return [];

@@ -21,12 +21,12 @@
  * for a value that cannot be refused any more, such as the result of a step that has had its effect.
  */
 export { validateJson } from './dates.ts';
-export { withDefaults } from './defaults.ts';
-export { differenceOf } from './difference.ts';
+export { withSchemaDefaults } from './defaults.ts';
+export { firstDifferingField } from './difference.ts';
 export { encodeInput } from './input.ts';
 export { type Json, toJson } from './json.ts';
 export { nonJsonFields } from './non-json.ts';
-export { type Arrived, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
+export { type DecodedOutput, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
 export { toJsonQuickly } from './plain-json.ts';
 export {
   describeProblems,

@@ -1,5 +1,5 @@
 import { validateJson } from './dates.ts';
-import { differenceOf } from './difference.ts';
+import { firstDifferingField } from './difference.ts';
 import { isObject, toJson } from './json.ts';
 import { limits } from './limits.ts';
 import { toJsonQuickly } from './plain-json.ts';
@@ -23,7 +23,7 @@ export async function encodeInput<T>(schema: Schema<unknown, T>, given: unknown)
     // The round trip may throw, because a transform can fail on its own output.
     const back = await validateJson(schema, json).catch(() => ({ problems: [problemAt([], changed)] }));
     if (back.problems !== undefined) return back.problems;
-    const path = differenceOf(value ?? null, back.value ?? null, false);
+    const path = firstDifferingField(value ?? null, back.value ?? null, false);
     return path && [problemAt(path, changed)];
   };
 

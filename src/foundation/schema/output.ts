@@ -1,5 +1,5 @@
 import { restoreDates, validateJson } from './dates.ts';
-import { differenceOf } from './difference.ts';
+import { firstDifferingField } from './difference.ts';
 import { type Json, toJson } from './json.ts';
 import { toJsonQuickly } from './plain-json.ts';
 import { type OutputOf, problemAt, type Schema, type Validated } from './schema.ts';
@@ -26,7 +26,7 @@ export function withDates<S extends Schema>(schema: S): WithDates<S> {
 }
 
 /** The type that `decodeOutput` returns for a schema; `void` if there is no schema. */
-export type Arrived<S> = Json<OutputOf<S>, S extends { readonly keepsDates: true } ? Date : never>;
+export type DecodedOutput<S> = Json<OutputOf<S>, S extends { readonly keepsDates: true } ? Date : never>;
 
 const keepsDates = (schema: Schema | undefined): schema is WithDates<Schema> =>
   (schema as Partial<WithDates<Schema>> | undefined)?.keepsDates === true;
@@ -46,7 +46,8 @@ export async function encodeOutput(
       return { problems };
     return { value: json };
   }
-  const path = keepsDates(schema) && differenceOf(checked.value, await restoreDates(schema, json), true);
+  const path =
+    keepsDates(schema) && firstDifferingField(checked.value, await restoreDates(schema, json), true);
   if (!path) return { value: json };
   return {
     problems: [problemAt(path, 'would not arrive as it was sent: declare dates, and only dates, as such')],

@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
 import { nodeCrypto, nodeTls } from './builtin.ts';
 import { describeCertificate, describeVerificationFailure } from './describe.ts';
-import type { CertificateFiles, Credentials } from './files.ts';
+import type { CertificateFiles, TlsCredentials } from './files.ts';
 import { noIdentityText, serviceNameInCertificate, withPeerIdentity } from './identity.ts';
 import { limits } from './limits.ts';
 
@@ -24,7 +24,7 @@ export class TlsAcceptor {
   readonly #options: AcceptorOptions;
   readonly #server: Server;
   readonly #pending = new Map<string, HandshakeResult>();
-  #credentials: Credentials;
+  #credentials: TlsCredentials;
   #warnedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: AcceptorOptions) {

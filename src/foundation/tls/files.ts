@@ -16,7 +16,7 @@ export interface TlsPaths {
 }
 
 /** One consistent version of the files. */
-export interface Credentials {
+export interface TlsCredentials {
   readonly pem: { readonly cert: string; readonly key: string; readonly ca?: string };
   readonly certificate: X509Certificate;
   readonly context: SecureContext;
@@ -30,8 +30,8 @@ export interface Credentials {
 export class CertificateFiles {
   readonly paths: TlsPaths;
   /** Notified of each reload, and once of each problem that prevents one. */
-  readonly observers = new Set<(problem: string | undefined, current: Credentials) => void>();
-  #current: Credentials;
+  readonly observers = new Set<(problem: string | undefined, current: TlsCredentials) => void>();
+  #current: TlsCredentials;
   #readAtMs = performance.now();
   #problem: string | undefined;
 
@@ -41,7 +41,7 @@ export class CertificateFiles {
     this.#current = load(paths, undefined);
   }
 
-  get current(): Credentials {
+  get current(): TlsCredentials {
     const nowMs = performance.now();
     if (nowMs - this.#readAtMs < limits.reloadMs) return this.#current;
     this.#readAtMs = nowMs;
@@ -67,11 +67,11 @@ export function expiryErrorOf(certificate: X509Certificate, file: string): Holdf
   return new HoldfastError('invalid_argument', text);
 }
 
-function load(paths: TlsPaths, before: Credentials | undefined): Credentials {
+function load(paths: TlsPaths, before: TlsCredentials | undefined): TlsCredentials {
   const read = (file: string): string =>
     attempt(`${file} cannot be read`, () => readFileSync(file, 'utf8'));
   const pem = { cert: read(paths.cert), key: read(paths.key), ...(paths.ca && { ca: read(paths.ca) }) };
-  if (JSON.stringify(pem) === JSON.stringify(before?.pem)) return before as Credentials;
+  if (JSON.stringify(pem) === JSON.stringify(before?.pem)) return before as TlsCredentials;
   const { X509Certificate, createPrivateKey } = nodeCrypto();
   const parse = (text: string, file: string | undefined): X509Certificate =>
     attempt(`${file} is not a PEM certificate`, () => new X509Certificate(text));

@@ -32,7 +32,7 @@ export function clusterConnector(timeoutMs: number): buildConnector.connector {
 let agent: Agent | undefined;
 
 /** `fetch` for an `http://` address of a member of the cluster. */
-export async function fetchMember(url: string, init: RequestInit = {}): Promise<Response> {
+export async function fetchInCluster(url: string, init: RequestInit = {}): Promise<Response> {
   const needsDial = clusterTls() !== undefined || isLocalHost(new URL(url).hostname);
   if (!needsDial) return fetch(url, init);
 

@@ -4,8 +4,8 @@ export { clusterHttpAgent, connectionIdleMs } from './agent.ts';
 export { clusterServerName, clusterTls, tlsVariables } from './cluster.ts';
 export { describeCertificate } from './describe.ts';
 export { abort, connectedEvent, type DialTarget, dial, isEncrypted, isHttpsClient } from './dial.ts';
-export { CertificateFiles, type Credentials } from './files.ts';
-export { clusterConnector, fetchMember } from './http.ts';
+export { CertificateFiles, type TlsCredentials } from './files.ts';
+export { clusterConnector, fetchInCluster } from './http.ts';
 export {
   callerOf,
   identityHost,

@@ -2,4 +2,4 @@ export { stripTypes } from './compile.ts';
 export { loadThroughHooks, resolveThroughHooks } from './hook-chain.ts';
 export { enableTypeScript } from './hooks.ts';
 export { findSource, isSource } from './resolve.ts';
-export { declaredBy } from './shape.ts';
+export { namesDeclaredBy } from './shape.ts';

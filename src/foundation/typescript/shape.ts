@@ -82,7 +82,7 @@ export function moduleShapeOf(code: string, source: string): ModuleShape {
 
   const requests = body.flatMap((node) => requestOf(node, code, uses) ?? []);
   const forwarded = requests.flatMap(({ bindings }) => bindings.flatMap(({ exportedAs }) => exportedAs));
-  const declared = body.flatMap(declaredBy);
+  const declared = body.flatMap(namesDeclaredBy);
   const hasStatement = body.some(({ type }) => /^(Import|Export)/.test(type));
   return {
     hasModuleSyntax: hasStatement || (sourceType === 'module' && !isScript(code)),
@@ -201,31 +201,33 @@ function exportedBy(node: Acorn.AnyNode): string[] {
   if (node.type === 'ExportDefaultDeclaration') return ['default'];
   if (node.type === 'ExportAllDeclaration') return node.exported ? [nameOf(node.exported)] : [];
   if (node.type !== 'ExportNamedDeclaration') return [];
-  return [...declaredBy(node.declaration), ...node.specifiers.map(({ exported }) => nameOf(exported))];
+  return [...namesDeclaredBy(node.declaration), ...node.specifiers.map(({ exported }) => nameOf(exported))];
 }
 
 /** The names that a declaration or a pattern introduces. */
-export function declaredBy(node: Acorn.AnyNode | null | undefined): string[] {
+export function namesDeclaredBy(node: Acorn.AnyNode | null | undefined): string[] {
   switch (node?.type) {
     case 'Identifier':
       return [node.name];
     case 'ImportDeclaration':
       return node.specifiers.map(({ local }) => local.name);
     case 'ExportNamedDeclaration':
-      return declaredBy(node.declaration);
+      return namesDeclaredBy(node.declaration);
     case 'VariableDeclaration':
-      return node.declarations.flatMap(({ id }) => declaredBy(id));
+      return node.declarations.flatMap(({ id }) => namesDeclaredBy(id));
     case 'FunctionDeclaration':
     case 'ClassDeclaration':
-      return declaredBy(node.id);
+      return namesDeclaredBy(node.id);
     case 'ObjectPattern':
-      return node.properties.flatMap((each) => declaredBy(each.type === 'Property' ? each.value : each));
+      return node.properties.flatMap((each) =>
+        namesDeclaredBy(each.type === 'Property' ? each.value : each),
+      );
     case 'ArrayPattern':
-      return node.elements.flatMap(declaredBy);
+      return node.elements.flatMap(namesDeclaredBy);
     case 'AssignmentPattern':
-      return declaredBy(node.left);
+      return namesDeclaredBy(node.left);
     case 'RestElement':
-      return declaredBy(node.argument);
+      return namesDeclaredBy(node.argument);
     default:
       return [];
   }

@@ -28,7 +28,11 @@ export const addresseeHeaderValue = (service: string, instance: Instance): strin
     : undefined;
 
 /** @internal Whether a request is meant for a service other than `name`. */
-export function isForAnother(name: string, addressee: unknown, authority: string | undefined): boolean {
+export function isForAnotherService(
+  name: string,
+  addressee: unknown,
+  authority: string | undefined,
+): boolean {
   if (typeof addressee !== 'string') return false;
   const [service, address] = addressee.split('@');
   if (service === encodeURIComponent(name)) return false;
@@ -38,7 +42,7 @@ export function isForAnother(name: string, addressee: unknown, authority: string
 }
 
 /** @internal Whether a response with this status must repeat the header. */
-export const needsAddressee = (status: number): boolean => status === 404 || status === 405;
+export const mustEchoAddressee = (status: number): boolean => status === 404 || status === 405;
 
 /** @internal The outcome of an attempt that has reached another program; otherwise undefined. */
 export function misdirectionError(
@@ -46,7 +50,7 @@ export function misdirectionError(
   status: number,
   hasAddressee: boolean,
 ): Extract<Outcome, { type: 'failed' }> | undefined {
-  const isStranger = needsAddressee(status) && !hasAddressee && instance.metadata?.named !== undefined;
+  const isStranger = mustEchoAddressee(status) && !hasAddressee && instance.metadata?.named !== undefined;
   const isRefusedByAnotherService = status === 421 && hasAddressee;
   if (!(isRefusedByAnotherService || isStranger) || !isRegistered(instance)) return undefined;
   return { type: 'failed', error: new Misdirected(`${instance.id} at ${authorityOf(instance)}`) };

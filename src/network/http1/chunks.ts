@@ -2,7 +2,7 @@ import { carriageReturn, lineFeed } from './characters.ts';
 import { type FieldNames, field } from './field-names.ts';
 import { HeadReader, incomplete, refused } from './head.ts';
 import type { Http1Limits } from './limits.ts';
-import { badRequestProblem, type Problem } from './problem.ts';
+import { badRequestProblem, type ParseProblem } from './problem.ts';
 
 const phase = {
   size: 0,
@@ -18,7 +18,7 @@ const phase = {
 export class ChunkReader {
   /** The trailers, once `take` has returned the end of the body. */
   readonly trailer: HeadReader;
-  problem: Problem | undefined;
+  problem: ParseProblem | undefined;
   readonly #limits: Http1Limits;
   #phase: number = phase.size;
   #size = 0;
@@ -62,7 +62,7 @@ export class ChunkReader {
     return incomplete;
   }
 
-  #takeByte(byte: number): Problem | undefined {
+  #takeByte(byte: number): ParseProblem | undefined {
     switch (this.#phase) {
       case phase.size:
         return this.#takeDigit(byte);
@@ -83,7 +83,7 @@ export class ChunkReader {
     }
   }
 
-  #takeDigit(byte: number): Problem | undefined {
+  #takeDigit(byte: number): ParseProblem | undefined {
     const digit = hexDigits[byte] as number;
     if (digit < 16) {
       // The digits are limited so that the size fits in a number. No sender needs that many leading zeros.
@@ -98,7 +98,7 @@ export class ChunkReader {
     return undefined;
   }
 
-  #takeExtension(byte: number): Problem | undefined {
+  #takeExtension(byte: number): ParseProblem | undefined {
     if (byte !== carriageReturn) {
       this.#extension += String.fromCharCode(byte);
       const isTooLong = ++this.#extensionsLength > this.#limits.chunkExtensionBytesMax;

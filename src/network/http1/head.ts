@@ -11,7 +11,7 @@ import {
 } from './characters.ts';
 import type { FieldNames } from './field-names.ts';
 import type { Http1Limits } from './limits.ts';
-import { badRequestProblem, type Problem } from './problem.ts';
+import { badRequestProblem, type ParseProblem } from './problem.ts';
 
 /** `take` needs more bytes. */
 export const incomplete = -1;
@@ -46,7 +46,7 @@ export class HeadReader {
   /** Length of the first line, without its end. */
   lineLength = 0;
   fieldCount = 0;
-  problem: Problem | undefined;
+  problem: ParseProblem | undefined;
   readonly #limits: Http1Limits;
   readonly #names: FieldNames;
   /** `stride` numbers per header: the start and end of its name and of its value, and the name's code. */
@@ -249,12 +249,12 @@ export class HeadReader {
     return incomplete;
   }
 
-  #refuse(problem: Problem): typeof refused {
+  #refuse(problem: ParseProblem): typeof refused {
     this.problem = problem;
     return refused;
   }
 
-  #tooLarge(): Problem {
+  #tooLarge(): ParseProblem {
     const { headBytesMax, fieldsMax } = this.#limits;
     if (this.lineLength === 0 && this.#start === phase.start) {
       if (!this.text.includes(' '))
@@ -280,19 +280,19 @@ function skip(bytes: Buffer, from: number, stop: number, wanted: number): number
 const bareReturn = badRequestProblem('A line ends with a bare carriage return.');
 const emptyLines = badRequestProblem('There are too many empty lines before the request.');
 
-function badLine(byte: number): Problem {
+function badLine(byte: number): ParseProblem {
   if (byte === lineFeed) return badRequestProblem('The first line ends with a bare line feed.');
   return badRequestProblem('The first line has a character that is not allowed: percent-encode it.');
 }
 
-function badName(byte: number, isFirst: boolean): Problem {
+function badName(byte: number, isFirst: boolean): ParseProblem {
   if (isFirst && (byte === space || byte === tab)) return badRequestProblem('A header is folded.');
   if (byte === lineFeed || byte === carriageReturn) return badRequestProblem('A header line has no colon.');
   if (byte === space || byte === tab) return badRequestProblem('A header has a space before its colon.');
   return badRequestProblem('A header has a name that is not valid.');
 }
 
-function badValue(byte: number): Problem {
+function badValue(byte: number): ParseProblem {
   if (byte === lineFeed) return badRequestProblem('A header line ends with a bare line feed.');
   return badRequestProblem('A header has a control character in its value.');
 }

@@ -1,9 +1,9 @@
 /** Why a message cannot be parsed. The rest of its connection is ambiguous, so it must be closed. */
-export interface Problem {
+export interface ParseProblem {
   /** The status for such a request. An invalid response always becomes a 502. */
   readonly status: 400 | 405 | 408 | 413 | 414 | 431 | 505;
   /** One sentence. */
   readonly message: string;
 }
 
-export const badRequestProblem = (message: string): Problem => ({ status: 400, message });
+export const badRequestProblem = (message: string): ParseProblem => ({ status: 400, message });

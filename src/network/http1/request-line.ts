@@ -1,6 +1,6 @@
 import { isAuthority } from '../../foundation/std/index.ts';
 import { classBits, space, tokenByteBit } from './characters.ts';
-import { badRequestProblem, type Problem } from './problem.ts';
+import { badRequestProblem, type ParseProblem } from './problem.ts';
 
 const hash = 0x23;
 const dot = 0x2e;
@@ -35,7 +35,7 @@ interface Target {
 }
 
 /** Reads a target that does not begin with a slash (RFC 9112, 3.2.2 to 3.2.4). */
-export function readNonOriginTarget(method: string, target: string): Target | Problem {
+export function readNonOriginTarget(method: string, target: string): Target | ParseProblem {
   if (method === 'CONNECT') {
     return isAuthority(target)
       ? { target, host: undefined }

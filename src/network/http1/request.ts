@@ -12,7 +12,7 @@ import {
 } from './framing.ts';
 import { HeadReader, incomplete, refused } from './head.ts';
 import type { Http1Limits } from './limits.ts';
-import { badRequestProblem, type Problem } from './problem.ts';
+import { badRequestProblem, type ParseProblem } from './problem.ts';
 import { methodLengthOf, readNonOriginTarget } from './request-line.ts';
 
 /** Reads one request head after another from a connection, and where each body ends (RFC 9112, 6.3). */
@@ -32,7 +32,7 @@ export class RequestReader {
   upgrade: string | undefined;
   /** The client may wait for 100 Continue before it sends the body. */
   expectsContinue = false;
-  problem: Problem | undefined;
+  problem: ParseProblem | undefined;
 
   constructor(names: FieldNames, limits: Http1Limits) {
     this.head = new HeadReader(names, limits, 'request');
@@ -52,7 +52,7 @@ export class RequestReader {
     this.head.reset();
   }
 
-  #readLine(): Problem | undefined {
+  #readLine(): ParseProblem | undefined {
     const { text, lineLength } = this.head;
     const targetEnd = lineLength - ' HTTP/1.1'.length;
     const methodLength = methodLengthOf(text, targetEnd);
@@ -70,7 +70,7 @@ export class RequestReader {
     return undefined;
   }
 
-  #readFields(): Problem | undefined {
+  #readFields(): ParseProblem | undefined {
     const { head } = this;
     this.host = undefined;
     let length: number | undefined;
@@ -125,7 +125,7 @@ export class RequestReader {
     return undefined;
   }
 
-  #readTarget(): Problem | undefined {
+  #readTarget(): ParseProblem | undefined {
     if (this.target.startsWith('/')) return undefined;
     const read = readNonOriginTarget(this.method, this.target);
     if ('status' in read) return read;

@@ -11,7 +11,7 @@ import {
 } from './framing.ts';
 import { HeadReader, incomplete, refused } from './head.ts';
 import type { Http1Limits } from './limits.ts';
-import { badRequestProblem, type Problem } from './problem.ts';
+import { badRequestProblem, type ParseProblem } from './problem.ts';
 
 const statusLine = /^HTTP\/1\.([01]) ([1-9]\d\d)(?: |$)/;
 
@@ -25,7 +25,7 @@ export class ResponseReader {
   bodyLength = 0;
   /** Whether the server goes on using the connection. */
   isKeptAlive = true;
-  problem: Problem | undefined;
+  problem: ParseProblem | undefined;
 
   constructor(names: FieldNames, limits: Http1Limits) {
     this.head = new HeadReader(names, limits, 'response');
@@ -44,7 +44,7 @@ export class ResponseReader {
     this.head.reset();
   }
 
-  #read(method: string): Problem | undefined {
+  #read(method: string): ParseProblem | undefined {
     const { head } = this;
     const [, minor, status] = statusLine.exec(head.text.slice(0, head.lineLength)) ?? [];
     if (status === undefined) return badRequestProblem('The first line is not a status line.');

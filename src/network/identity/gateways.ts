@@ -5,7 +5,7 @@ import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { after, type Clock } from '../../foundation/host/index.ts';
 import { localPeerOf } from '../../foundation/local-sockets/index.ts';
 import { addressKey, authorityOf, HoldfastError, readAddress } from '../../foundation/std/index.ts';
-import { fetchMember } from '../../foundation/tls/index.ts';
+import { fetchInCluster } from '../../foundation/tls/index.ts';
 import { KeySource } from './key-source.ts';
 import type { PublicKeys } from './keys.ts';
 import { limits } from './limits.ts';
@@ -164,7 +164,7 @@ async function keysAt(address: string): Promise<PublicKeys['keys']> {
 
 async function request(address: string, path: string, init: RequestInit = {}): Promise<Response> {
   const signal = AbortSignal.timeout(limits.gatewayTimeoutMs);
-  const response = await fetchMember(`http://${address}${path}`, { ...init, signal });
+  const response = await fetchInCluster(`http://${address}${path}`, { ...init, signal });
   if (response.ok) return response;
   throw new HoldfastError('unavailable', `The gateway responded with status ${response.status}.`);
 }

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { describeError, HoldfastError, ignore } from '../../foundation/std/index.ts';
 import { operatorIdentity } from '../../foundation/tls/index.ts';
-import { openTunnel, type ServedList, servedPath, type TunnelTarget } from './tunnel.ts';
+import { openTunnel, type ServedServiceList, servedServicesPath, type TunnelTarget } from './tunnel.ts';
 import type { ProcessRow } from './wire.ts';
 
 const waitMs = 5_000;
@@ -30,7 +30,7 @@ export async function forwardServedProcesses(url: string, key: string): Promise<
   return Promise.all(rows);
 }
 
-async function listServices(url: string, key: string): Promise<ServedList> {
+async function listServices(url: string, key: string): Promise<ServedServiceList> {
   if (!/^https?:$/.test(URL.parse(url)?.protocol ?? '')) {
     throw new HoldfastError(
       'invalid_argument',
@@ -43,13 +43,13 @@ async function listServices(url: string, key: string): Promise<ServedList> {
     redirect: 'error',
     signal: AbortSignal.timeout(waitMs),
   } as const;
-  const response = await fetch(url.replace(/\/$/, '') + servedPath, init).catch((error: Error) => {
+  const response = await fetch(url.replace(/\/$/, '') + servedServicesPath, init).catch((error: Error) => {
     throw new HoldfastError(
       'unavailable',
       `${origin} does not respond: ${describeError(error.cause ?? error)}`,
     );
   });
-  if (response.ok) return (await response.json()) as ServedList;
+  if (response.ok) return (await response.json()) as ServedServiceList;
 
   if (response.status === 401) {
     const text = `${origin} refuses the key: give CLUSTER_KEY the same value here and for holdfast serve.`;

@@ -1,7 +1,13 @@
 export { errorFromWire, isConnectionRefused, openResponse, requestJson, type WireError } from './ask.ts';
 export type { ClientSample, DrillEvent, DrillPhase, DrillReport, DrillStep } from './drill-events.ts';
 export { type ClusterAddresses, consoleTokenOf, registeredProcesses } from './registered.ts';
-export { openTunnel, type ServedList, servedPath, spliceTunnel, tunnelBytesMax } from './tunnel.ts';
+export {
+  openTunnel,
+  type ServedServiceList,
+  servedServicesPath,
+  spliceTunnel,
+  tunnelBytesMax,
+} from './tunnel.ts';
 export {
   type ActionRequest,
   type ActionResponse,

@@ -7,14 +7,14 @@ import { ignore } from '../../foundation/std/index.ts';
 import type { InstanceState } from '../../network/calls/index.ts';
 
 /** GET lists the services, and a WebSocket to `<path>/<service>?caller=<name>` connects to one. */
-export const servedPath = '/_holdfast/services';
+export const servedServicesPath = '/_holdfast/services';
 
 /** The largest message. A larger write is split. */
 export const tunnelBytesMax = 1024 * 1024;
 
 const handshakeTimeoutMs = 5_000;
 
-export interface ServedList {
+export interface ServedServiceList {
   /** When the process started, in ISO 8601. */
   readonly since: string;
   readonly services: readonly {
@@ -40,12 +40,15 @@ export async function openTunnel(
   socket: TunnelEnd,
 ): Promise<void> {
   const { WebSocket } = await import('ws');
-  const tunnel = new WebSocket(`${url.replace(/\/$/, '')}${servedPath}/${service}?caller=${caller}`, {
-    headers: { ...keyHeaders(key) },
-    handshakeTimeout: handshakeTimeoutMs,
-    maxPayload: tunnelBytesMax,
-    perMessageDeflate: false,
-  });
+  const tunnel = new WebSocket(
+    `${url.replace(/\/$/, '')}${servedServicesPath}/${service}?caller=${caller}`,
+    {
+      headers: { ...keyHeaders(key) },
+      handshakeTimeout: handshakeTimeoutMs,
+      maxPayload: tunnelBytesMax,
+      perMessageDeflate: false,
+    },
+  );
   tunnel.on('error', ignore);
 
   await once(tunnel, 'open').catch((cause: Error) => {

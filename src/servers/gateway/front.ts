@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { type FrontPort, type HttpFront, isAlwaysAnswered } from '../../application/service/index.ts';
 import type { Clock, Timer } from '../../foundation/host/index.ts';
 import { newTraceId } from '../../network/calls/index.ts';
-import type { Problem } from '../../network/http1/index.ts';
+import type { ParseProblem } from '../../network/http1/index.ts';
 import type { ActiveConfig } from './active-config.ts';
 import { ClientConnection, type ClientConnections } from './forward/client.ts';
 import type { GatewayResponse } from './forward/own-response.ts';
@@ -61,7 +61,7 @@ export class GatewayFront implements HttpFront, ClientConnections {
     }
   }
 
-  refusal(problem: Problem): GatewayResponse {
+  refusal(problem: ParseProblem): GatewayResponse {
     const { activeConfig, port } = this.#options;
     port.requests?.refused('', problem.status);
     return responseOf(problem, 'envelope', newTraceId(activeConfig.options.host.random));

@@ -6,14 +6,14 @@ import { keyCheck, type ServiceContext } from '../../application/service/index.t
 import { MemorySocket } from '../../foundation/local-sockets/index.ts';
 import { ignore } from '../../foundation/std/index.ts';
 import {
-  type ServedList,
-  servedPath,
+  type ServedServiceList,
+  servedServicesPath,
   spliceTunnel,
   tunnelBytesMax,
 } from '../../operations/control/index.ts';
 import type { ServiceDirectory } from './directory.ts';
 
-const tunnelTarget = new RegExp(`^${servedPath}/([a-z0-9-]+)\\?caller=([a-z0-9-]+)$`);
+const tunnelTarget = new RegExp(`^${servedServicesPath}/([a-z0-9-]+)\\?caller=([a-z0-9-]+)$`);
 
 /**
  * Lets holders of the cluster key reach the services of this process through its one port: operators, and
@@ -29,7 +29,7 @@ export function addTunnelEndpoint(
   const since = new Date(host.clock.wallMs()).toISOString();
   let server: WebSocketServer | undefined;
 
-  app.get(servedPath, { onRequest: requireKey }, (): ServedList => {
+  app.get(servedServicesPath, { onRequest: requireKey }, (): ServedServiceList => {
     const services = directory.services.map(({ name, instance, state }) => ({ name, instance, state }));
     return { since, services };
   });

@@ -4,7 +4,7 @@ import type { Environment, VirtualProcess } from '../virtual-node/index.ts';
 import type { CallSource, DescribedOperation } from './calls/call.ts';
 import type { Directory } from './directory.ts';
 import type { SchemaSource } from './programs/migration/schema.ts';
-import { type Standalone, startStandalone } from './programs/standalone.ts';
+import { type StandaloneProgram, startStandalone } from './programs/standalone.ts';
 import { infrastructure } from './traffic.ts';
 import type { World } from './world.ts';
 
@@ -17,7 +17,7 @@ export interface Program {
   readonly args?: readonly string[] | undefined;
   readonly workingFolder?: string | undefined;
   /** Set for a program that knows nothing of Holdfast, and so reports nothing. */
-  readonly standalone?: Standalone | undefined;
+  readonly standalone?: StandaloneProgram | undefined;
   /** Runs in the simulated process, at each of its starts. */
   main(directory: Directory): Promise<unknown>;
 }

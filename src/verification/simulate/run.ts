@@ -21,7 +21,7 @@ import { ExternalServer } from './externals.ts';
 import { limits } from './limits.ts';
 import { Outcomes } from './outcomes.ts';
 import { ServerUnusable } from './postgres/errors.ts';
-import type { Served, Servers } from './programs/servers.ts';
+import type { ServerState, SimulatedServers } from './programs/servers.ts';
 import { type Plan, type Program, startPrograms } from './programs.ts';
 import type { ScenarioSettings, Simulated } from './scenario.ts';
 import { PlatformWork } from './tables/platform-work.ts';
@@ -62,10 +62,10 @@ export class Run {
   onFetch: ((request: Request, response: Promise<Response>) => void) | undefined;
   /** Lets a rollout hold each call of the client until the promise resolves. */
   beforeCall: (() => Promise<void> | undefined) | undefined;
-  readonly #servers: Servers;
+  readonly #servers: SimulatedServers;
   #simulated: Simulated | undefined;
 
-  constructor(world: World, plan: Plan, servers: Servers) {
+  constructor(world: World, plan: Plan, servers: SimulatedServers) {
     this.world = world;
     this.plan = plan;
     this.#servers = servers;
@@ -200,7 +200,7 @@ export class Run {
     return programs[number % programs.length];
   }
 
-  async #start(served: Served): Promise<Simulated> {
+  async #start(served: ServerState): Promise<Simulated> {
     const { world, client, outcomes, databases } = this;
     const { programs } = this.plan;
     const directory = new Directory(

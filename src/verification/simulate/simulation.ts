@@ -13,12 +13,12 @@ import { GeneratedCalls } from './generated/source.ts';
 import { limits } from './limits.ts';
 import type { OutcomeCounts } from './outcomes.ts';
 import { firstDifference } from './programs/difference.ts';
-import { Servers } from './programs/servers.ts';
+import { SimulatedServers } from './programs/servers.ts';
 import type { Plan } from './programs.ts';
 import { publishExploration, severityOf } from './report/exploration.ts';
 import { reportFailure, type SimulationFailure } from './report/failure.ts';
 import { type Exploration, findingId } from './report/finding.ts';
-import { type RolloutRecord, Rollouts } from './rollout/rollouts.ts';
+import { type RolloutRecord, RolloutRunner } from './rollout/rollouts.ts';
 import { endsSimulation, Run } from './run.ts';
 import type { Scenario } from './scenario.ts';
 import { patchPlatform } from './seams.ts';
@@ -78,14 +78,14 @@ export class Simulation {
   /** Undefined if the scenario has a workload. */
   readonly #source: CallSource | undefined;
   readonly #migrated = new MigratedFiles();
-  readonly #servers: Servers;
-  readonly #rollouts: Rollouts | undefined;
+  readonly #servers: SimulatedServers;
+  readonly #rollouts: RolloutRunner | undefined;
   #hasTestedSomething: boolean;
   #hasCheckedRepetition = false;
 
   constructor(plan: Plan, given: Partial<Scenario>, settings: SimulationSettings) {
     this.#plan = plan;
-    this.#servers = new Servers(plan);
+    this.#servers = new SimulatedServers(plan);
     this.#given = given;
     this.#settings = settings;
     this.#hasTestedSomething = given.allowOnlyErrors === true;
@@ -100,7 +100,7 @@ export class Simulation {
     } else if (given.invariant === undefined) workload = tolerantWorkload(workload);
     this.#scenario = { ...given, workload, invariant: given.invariant ?? backgroundEnds(isKnown) };
     this.#rollouts =
-      plan.successors && new Rollouts(plan.successors, this.#scenario, this.#source !== undefined);
+      plan.successors && new RolloutRunner(plan.successors, this.#scenario, this.#source !== undefined);
   }
 
   /** Starts the services once. That loads their modules, and creates their tables. */

@@ -1,15 +1,15 @@
 import { PostgresCluster } from 'holdfast/database/testing/postgres';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { clusterKey, Instances, type SignedIn } from './testing/instances.ts';
+import { AuthenInstances, clusterKey, type SignedInTestUser } from './testing/instances.ts';
 
 let cluster: PostgresCluster;
-let authen: Instances;
-let anna: SignedIn;
-let ben: SignedIn;
+let authen: AuthenInstances;
+let anna: SignedInTestUser;
+let ben: SignedInTestUser;
 
 beforeAll(async () => {
   cluster = await PostgresCluster.start({ replicas: 2 });
-  authen = await Instances.start(cluster);
+  authen = await AuthenInstances.start(cluster);
   [anna, ben] = [await authen.join('anna'), await authen.join('ben', 'employee')];
 });
 afterAll(() => authen.stop());

@@ -4,12 +4,12 @@ import { newSqlite, type TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { freePort } from 'holdfast/service/testing';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { Instances } from './testing/instances.ts';
+import { AuthenInstances } from './testing/instances.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 let port: number;
 let place: TestPlace;
-let authen: Instances;
+let authen: AuthenInstances;
 /** The revocation requests that the gateway received. */
 let heard: URL[];
 /** The gateway's key id, which changes on every start. */
@@ -25,7 +25,7 @@ const openGateway = () => new Promise<void>((resolve) => gateway.listen(port, '1
 beforeEach(async () => {
   [heard, kid, port] = [[], 'first', await freePort()];
   place = await newSqlite();
-  authen = await Instances.start(place, { count: 1, env: { GATEWAYS: `127.0.0.1:${port}` } });
+  authen = await AuthenInstances.start(place, { count: 1, env: { GATEWAYS: `127.0.0.1:${port}` } });
 });
 afterEach(async () => {
   await authen.stop();

@@ -1,7 +1,7 @@
 import type { Clock } from 'holdfast/host';
 import type { Gateways } from 'holdfast/identity';
 import type { ServiceContext } from 'holdfast/service';
-import { Follower, type FollowerOptions } from '../changes/follower.ts';
+import { type FollowerOptions, UserChangeFollower } from '../changes/follower.ts';
 import type { UserChangeFeed } from './changes.ts';
 import { limits } from './limits.ts';
 
@@ -11,7 +11,7 @@ import { limits } from './limits.ts';
  */
 export class Revocations {
   readonly #changes: UserChangeFeed;
-  readonly #followers = new Map<string, Follower>();
+  readonly #followers = new Map<string, UserChangeFollower>();
 
   constructor(changes: UserChangeFeed, gateways: Gateways, context: Pick<ServiceContext, 'host' | 'log'>) {
     const { clock } = context.host;
@@ -23,7 +23,7 @@ export class Revocations {
       for (const address of addresses.filter((each) => !this.#followers.has(each))) {
         this.#followers.set(
           address,
-          new Follower(followingOf(address, { changes, gateways, clock }), context),
+          new UserChangeFollower(followingOf(address, { changes, gateways, clock }), context),
         );
       }
     });

@@ -8,18 +8,18 @@ import { createSigningKey, identityHeader, KeySet, TokenIssuer } from 'holdfast/
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Authen } from './gen/authen_pb.js';
 import { badTokens, forgedToken } from './testing/bad-tokens.ts';
-import { clusterKey, Instances, type SignedIn } from './testing/instances.ts';
+import { AuthenInstances, clusterKey, type SignedInTestUser } from './testing/instances.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 const { clock } = host;
 const invalid = [401, { detail: 'Invalid auth. credentials.' }];
 
 let place: TestPlace;
-let authen: Instances;
+let authen: AuthenInstances;
 
 beforeAll(async () => {
   place = await newSqlite();
-  authen = await Instances.start(place, { env: { SLEEP_DURATION_S: '0.05' } });
+  authen = await AuthenInstances.start(place, { env: { SLEEP_DURATION_S: '0.05' } });
 });
 afterAll(() => authen?.stop());
 
@@ -30,7 +30,7 @@ async function answerTo(headers: Readonly<Record<string, string>>, path = '/util
   return [status, body];
 }
 
-const forged = (content: object, { id }: SignedIn) =>
+const forged = (content: object, { id }: SignedInTestUser) =>
   forgedToken(place.place, { user: String(id), ...content });
 
 describe('a token', () => {
@@ -60,7 +60,7 @@ describe('a token', () => {
     const carl = await authen.join('carl');
     const { status, body } = await authen.ask('POST', '/authen/refresh', { headers: carl.headers });
     expect([status, body]).toEqual([200, { user_id: carl.id, token: expect.any(String) }]);
-    expect((await answerTo(bearer((body as SignedIn).token)))[0]).toBe(200);
+    expect((await answerTo(bearer((body as SignedInTestUser).token)))[0]).toBe(200);
     const old = await forged({ claims: { session: 0, auth_time: 1 } }, carl);
     const late = await authen.ask('POST', '/authen/refresh', { headers: bearer(old) });
     expect([late.status, late.body]).toEqual(invalid);
@@ -82,7 +82,7 @@ describe('a token', () => {
     await expect(authen.signIn('dora')).rejects.toThrow('Invalid credentials.');
     const again = { username: 'dora', password: 'new' };
     const { body } = await authen.ask('POST', '/authen/signin', { body: again });
-    const headers = bearer((body as SignedIn).token);
+    const headers = bearer((body as SignedInTestUser).token);
     expect((await answerTo(headers))[0]).toBe(200);
     expect((await authen.ask('POST', '/authen/signout', { headers })).status).toBe(204);
     expect(await answerTo(headers)).toEqual(invalid);
@@ -95,7 +95,9 @@ describe('a gateway identity token', () => {
     const server = createServer((_request, response) => response.end(JSON.stringify(keys.publicKeys)));
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as AddressInfo;
-    const behind = await Instances.start(await newSqlite(), { env: { GATEWAYS: `127.0.0.1:${port}` } });
+    const behind = await AuthenInstances.start(await newSqlite(), {
+      env: { GATEWAYS: `127.0.0.1:${port}` },
+    });
     try {
       const { id, headers: own } = await behind.join('anna');
       const word = new TokenIssuer('gateway', keys, clock);
@@ -148,11 +150,11 @@ describe('other services', () => {
 describe('an admin', () => {
   it('an admin can be appointed only with the cluster key', async () => {
     await authen.join('fred');
-    const make = (by: Instances, name: string, headers = {}) =>
+    const make = (by: AuthenInstances, name: string, headers = {}) =>
       by.ask('PUT', `/_holdfast/admins/${name}`, { headers }).then(({ status }) => status);
     expect(await make(authen, 'fred')).toBe(401);
     expect(await make(authen, 'nobody', { 'x-holdfast-key': clusterKey })).toBe(404);
-    const open = await Instances.start(await newSqlite(), { count: 1, env: { CLUSTER_KEY: '' } });
+    const open = await AuthenInstances.start(await newSqlite(), { count: 1, env: { CLUSTER_KEY: '' } });
     try {
       const { id } = await open.join('fred');
       expect(await make(open, 'fred')).toBe(403);
@@ -165,7 +167,7 @@ describe('an admin', () => {
 
 describe('with AUTH=lab', () => {
   it('with AUTH=lab, all routes are open, X-User is trusted and a warning is logged', async () => {
-    const lab = await Instances.start(await newSqlite(), { env: { AUTH: 'lab' } });
+    const lab = await AuthenInstances.start(await newSqlite(), { env: { AUTH: 'lab' } });
     try {
       expect(lab.logged.join('\n')).toMatch(/WARN .*AUTH=lab: ANY CLIENT may/);
       const { id } = await lab.join('gina', 'employee');
@@ -188,7 +190,7 @@ describe('with AUTH=lab', () => {
     } finally {
       await lab.stop();
     }
-    const outside = Instances.start(await newSqlite(), { env: { AUTH: 'lab', HOST: '0.0.0.0' } });
+    const outside = AuthenInstances.start(await newSqlite(), { env: { AUTH: 'lab', HOST: '0.0.0.0' } });
     await expect(outside).rejects.toThrow('for this machine alone');
   });
 });

@@ -18,7 +18,7 @@ export interface FollowerOptions {
  * Delivers every user change to a consumer. It resumes after the last accepted change, so none is lost if
  * either side is down for a while.
  */
-export class Follower {
+export class UserChangeFollower {
   readonly #following: FollowerOptions;
   readonly #context: Pick<ServiceContext, 'host' | 'log'>;
   readonly #closing = new AbortController();

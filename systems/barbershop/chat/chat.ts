@@ -1,7 +1,7 @@
 import { MemoryShard } from 'holdfast/cache';
 import type { ServiceContext } from 'holdfast/service';
 import type { Guard } from 'holdfast/transactions';
-import type { Follower } from '../changes/follower.ts';
+import type { UserChangeFollower } from '../changes/follower.ts';
 import { userKey } from '../deletion/wire.ts';
 import { openIdentities } from '../tokens.ts';
 import { withDuplicatedMessages } from './broken.ts';
@@ -65,7 +65,7 @@ export async function openChat(context: ChatStartContext, environment: ChatEnvir
   const people: UserDirectory = new UserDirectory(userCheckClient(context), userCache);
 
   const sessions = new Sessions(changedUsers);
-  let userChanges: Follower | undefined;
+  let userChanges: UserChangeFollower | undefined;
   const conversations = new Conversations({ inbox, readMarks, rooms, presence, peers, sessions }, context);
   const isDoubling = context.env.broken === 'double-message';
   const join: Conversations['join'] = (connection, admitted) =>

@@ -1,11 +1,11 @@
 import { newSqlite } from 'holdfast/database/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { SignedIn } from '../authen/testing/instances.ts';
+import type { SignedInTestUser } from '../authen/testing/instances.ts';
 import type { RecordingChatClient } from '../load/chatter.ts';
 import { ChatInstances } from './testing/chat-instances.ts';
 
 let chat: ChatInstances;
-let [anna, ben]: SignedIn[] = [];
+let [anna, ben]: SignedInTestUser[] = [];
 let identifier = '';
 let id = 0;
 
@@ -17,14 +17,14 @@ beforeAll(async () => {
 afterAll(() => chat?.stop());
 
 const newChat = async () => {
-  ({ id, identifier } = await chat.startChat(anna as SignedIn, ben as SignedIn));
+  ({ id, identifier } = await chat.startChat(anna as SignedInTestUser, ben as SignedInTestUser));
 };
 const live = (instance: 0 | 1, by = anna): RecordingChatClient =>
   chat.connect(instance, `${identifier}?live=1`, by?.headers);
 
 const heardOf = ({ heard }: RecordingChatClient, type: string) =>
   heard.filter((frame) => frame.type === type);
-const presence = (...users: (SignedIn | undefined)[]) => ({
+const presence = (...users: (SignedInTestUser | undefined)[]) => ({
   type: 'presence',
   user_ids: users.map((user) => user?.id),
 });
@@ -66,7 +66,11 @@ describe('a live connection', () => {
     await Promise.all([reader, writer].map((each) => each.hears('has joined')));
     for (const text of ['one', 'two', 'three']) writer.say(text);
     await reader.hears('three');
-    const read = (by: SignedIn | undefined, seq: number) => ({ type: 'read', user_id: by?.id, seq });
+    const read = (by: SignedInTestUser | undefined, seq: number) => ({
+      type: 'read',
+      user_id: by?.id,
+      seq,
+    });
     reader.send({ type: 'read', seq: 2 });
     await expect.poll(() => heardOf(writer, 'read')).toEqual([read(ben, 2)]);
     reader.send({ type: 'read', seq: 1 });

@@ -4,7 +4,7 @@ import { enablePublishing } from 'holdfast/events';
 import { nodeHost } from 'holdfast/host/node';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import type { SignedIn } from '../authen/testing/instances.ts';
+import type { SignedInTestUser } from '../authen/testing/instances.ts';
 import { chatEvents } from '../events.ts';
 import { limits } from './limits.ts';
 import { Messages } from './messages.ts';
@@ -190,7 +190,7 @@ describe('while authen is down', () => {
 describe('with AUTH=lab', () => {
   it('with AUTH=lab, X-User is trusted and required', async () => {
     const { chat, anna, ben, id, identifier } = await stageInLab();
-    const by = ({ id: user }: SignedIn) => ({ 'x-user': String(user) });
+    const by = ({ id: user }: SignedInTestUser) => ({ 'x-user': String(user) });
     for (const headers of [{}, { 'x-user': '999999' }, { 'x-user': 'x' }]) {
       const { status } = await chat.ask('GET', '/chats/list/my', headers);
       expect(status).toBe(403);

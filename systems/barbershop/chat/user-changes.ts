@@ -1,7 +1,7 @@
 import { HoldfastError } from 'holdfast';
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
 import type { ChangedUser } from '../changes/changed-user.ts';
-import { Follower } from '../changes/follower.ts';
+import { UserChangeFollower } from '../changes/follower.ts';
 import type { ChangedUsers } from './changed-users.ts';
 import { limits } from './limits.ts';
 import type { Peers } from './peers.ts';
@@ -20,7 +20,7 @@ export interface UserChangeTargets {
 export async function followUsers(
   { changedUsers, peers, sessions }: UserChangeTargets,
   context: Pick<ServiceContext, 'calls' | 'env' | 'host' | 'log'>,
-): Promise<Follower> {
+): Promise<UserChangeFollower> {
   const { calls, env } = context;
   const authen = calls.dispatcher('authen');
   const options = {
@@ -29,7 +29,7 @@ export async function followUsers(
     // An instance that is silent for this long is dead, not waiting for changes.
     bodyTimeout: limits.authenSilenceMs,
   };
-  return new Follower(
+  return new UserChangeFollower(
     {
       follower: 'chat',
       after: await changedUsers.last(),

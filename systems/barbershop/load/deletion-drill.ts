@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Clients, DrillContext } from 'holdfast/topology';
-import { Guests, type LoadUser, urlsBehindGateway } from './guests.ts';
+import { type LoadUser, LoadUsers, urlsBehindGateway } from './guests.ts';
 
 const leaverCount = 10;
 const leaveRestMs = 700;
@@ -107,7 +107,7 @@ class Shop {
   }
 
   async fill() {
-    const guests = new Guests(urlsBehindGateway(this.#gateway));
+    const guests = new LoadUsers(urlsBehindGateway(this.#gateway));
     const run = Date.now().toString(36);
     const barber = await guests.join(`drill-${run}-barber`, 'employee');
     const hours = { time_zone: 'UTC', slot_minutes: 60, price: 1, week: { mon: [['00:00', '24:00']] } };

@@ -21,7 +21,7 @@ export const urlsBehindGateway = (gateway: string): ServiceUrls => ({
 });
 
 /** Temporary accounts and chats. */
-export class Guests {
+export class LoadUsers {
   readonly #authen: string;
   readonly #chat: string;
 

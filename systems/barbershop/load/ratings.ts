@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { describeError } from 'holdfast/std';
 import type { DrillContext } from 'holdfast/topology';
-import type { Guests, LoadUser } from './guests.ts';
+import type { LoadUser, LoadUsers } from './guests.ts';
 
 const restMs = 150;
 
@@ -10,7 +10,7 @@ const restMs = 150;
  * Returns a function that stops them, and resolves to the reads that missed an acknowledged rating.
  */
 export function startRatings(
-  guests: Guests,
+  guests: LoadUsers,
   pairs: readonly (readonly LoadUser[])[],
   record: DrillContext['record'],
 ): () => Promise<readonly string[]> {

@@ -1,4 +1,4 @@
-import { Guests, urlsBehindGateway } from '../load/guests.ts';
+import { LoadUsers, urlsBehindGateway } from '../load/guests.ts';
 import { ChatClients } from '../load/talk.ts';
 import type { Barbershop } from './barbershop.ts';
 
@@ -25,7 +25,7 @@ export class ConcurrentChatUsers {
     size: ChatLoadSize,
   ): Promise<ConcurrentChatUsers> {
     const { pairs, chatsEach, connectionsEach, restMs } = size;
-    const guests = new Guests(urlsBehindGateway(`http://${gateway}`));
+    const guests = new LoadUsers(urlsBehindGateway(`http://${gateway}`));
     const crowd = new ConcurrentChatUsers();
     const onSent = (): void => crowd.#said();
     // Sign up sequentially, because password hashing is deliberately slow.

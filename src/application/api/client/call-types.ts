@@ -1,4 +1,4 @@
-import type { Arrived, InputOf, OutputOf } from '../../../foundation/schema/index.ts';
+import type { DecodedOutput, InputOf, OutputOf } from '../../../foundation/schema/index.ts';
 import type { Api, DataOf, Operation } from '../contract.ts';
 import type { ApiError } from '../errors.ts';
 
@@ -23,12 +23,12 @@ export interface FetchCallOptions {
  * const explain = (error: ErrorOf<typeof Payments.operations.charge>) => `At most ${error.data.limit}`;
  */
 export type ErrorOf<Op extends Operation> = {
-  [Reason in keyof Op['errors'] & string]: ApiError<Reason, Arrived<DataOf<Op['errors'][Reason]>>>;
+  [Reason in keyof Op['errors'] & string]: ApiError<Reason, DecodedOutput<DataOf<Op['errors'][Reason]>>>;
 }[keyof Op['errors'] & string];
 
 type ValueOf<Op extends Operation> = Op extends { readonly download: object }
-  ? Response | (Op extends { readonly output: object } ? Arrived<Op['output']> : never)
-  : Arrived<Op['output']>;
+  ? Response | (Op extends { readonly output: object } ? DecodedOutput<Op['output']> : never)
+  : DecodedOutput<Op['output']>;
 
 export type Result<Op extends Operation> =
   | { readonly ok: true; readonly value: ValueOf<Op>; readonly error?: undefined }
@@ -67,6 +67,6 @@ export interface Call<Op extends Operation, Options> {
 
 export type ClientOf<A extends Api, Options> = {
   readonly [Name in keyof A['operations']]: A['operations'][Name] extends { readonly stream: infer Item }
-    ? (...given: Arguments<A['operations'][Name], Options>) => AsyncGenerator<Arrived<Item>, void>
+    ? (...given: Arguments<A['operations'][Name], Options>) => AsyncGenerator<DecodedOutput<Item>, void>
     : Call<A['operations'][Name], Options>;
 };

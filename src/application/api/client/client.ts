@@ -1,5 +1,10 @@
 import { currentKey } from '../../../foundation/cluster-key/index.ts';
-import { differenceOf, type Schema, toJson, validateJson } from '../../../foundation/schema/index.ts';
+import {
+  firstDifferingField,
+  type Schema,
+  toJson,
+  validateJson,
+} from '../../../foundation/schema/index.ts';
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import type { Calls, RequestOptions, ResponsePreferences } from '../../../network/calls/index.ts';
 import { type Api, needsHttpTransport } from '../contract.ts';
@@ -106,7 +111,7 @@ async function sendWithFetch(
 /** Whether the schema reads the same value from `json` as from `input`, although JSON has lost some of it. */
 async function acceptsLossy(schema: Schema, input: unknown, json: unknown): Promise<boolean> {
   const [meant, read] = await Promise.all([validateJson(schema, input), validateJson(schema, json)]);
-  return !(meant.problems || read.problems || differenceOf(meant.value, read.value, false));
+  return !(meant.problems || read.problems || firstDifferingField(meant.value, read.value, false));
 }
 
 /**
@@ -115,7 +120,8 @@ async function acceptsLossy(schema: Schema, input: unknown, json: unknown): Prom
  */
 const urlCheck: TransportCheck['urlCheck'] = (schema, isPartial) => {
   const read = urlReader(schema, isPartial);
-  return (fields, texts) => read(texts).every((each) => differenceOf(fields, each, false) === undefined);
+  return (fields, texts) =>
+    read(texts).every((each) => firstDifferingField(fields, each, false) === undefined);
 };
 
 /**
@@ -124,7 +130,7 @@ const urlCheck: TransportCheck['urlCheck'] = (schema, isPartial) => {
  */
 function encodeUser(api: Api, user: NonNullable<CallOptions['user']>): string {
   const { json } = toJson(user);
-  const path = differenceOf(user, json, true);
+  const path = firstDifferingField(user, json, true);
   if (path !== undefined && api.credentials !== undefined) {
     throw new HoldfastError('internal', `${['user', ...path].join('.')} is not JSON data: convert it.`);
   }

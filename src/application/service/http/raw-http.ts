@@ -1,7 +1,7 @@
 // HTTP/1.1 for the paths that bypass node:http. They take only ordinary requests and leave the rest to it.
 
 import type { IncomingHttpHeaders } from 'node:http';
-import { addresseeHeader, needsAddressee } from '../../../network/calls/serving/index.ts';
+import { addresseeHeader, mustEchoAddressee } from '../../../network/calls/serving/index.ts';
 import { FieldNames, limits as http1Limits, RequestReader } from '../../../network/http1/index.ts';
 import type { ServiceLimits } from '../limits.ts';
 
@@ -40,7 +40,7 @@ const isUnusual = (name: string): boolean =>
 
 /** Returns the status line, and the header that proves which service responds if the status needs it. */
 export function responseStatusLines(status: number, { headers }: RawRequest): string {
-  const addressee = needsAddressee(status) ? headers[addresseeHeader] : undefined;
+  const addressee = mustEchoAddressee(status) ? headers[addresseeHeader] : undefined;
   const line = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\n`;
   return addressee === undefined ? line : `${line}${addresseeHeader}: ${addressee}\r\n`;
 }

@@ -3,12 +3,12 @@ import type { Socket } from 'node:net';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import {
   CertificateFiles,
-  type Credentials,
   clusterServerName,
   clusterTls,
   describeCertificate,
   isEncrypted,
   TlsAcceptor,
+  type TlsCredentials,
 } from '../../../foundation/tls/index.ts';
 import { hasMetricsToken } from '../access/key.ts';
 import type { ServiceDefinition } from '../define.ts';
@@ -62,7 +62,7 @@ export class PortTls {
 
   /** Logs reloads for as long as the server listens. */
   observe(server: NodeJS.EventEmitter): void {
-    const observer = (problem: string | undefined, { certificate }: Credentials): void => {
+    const observer = (problem: string | undefined, { certificate }: TlsCredentials): void => {
       if (problem === undefined) this.#log.info('reloaded', { tls: describeCertificate(certificate) });
       else this.#log.warn({ error: `${problem} The previous certificate stays in use.` });
     };

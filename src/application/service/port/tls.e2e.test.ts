@@ -6,7 +6,7 @@ import type { ConnectionOptions } from 'node:tls';
 import { Agent, request } from 'undici';
 import { afterAll, afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
-import { fetchMember } from '../../../foundation/tls/index.ts';
+import { fetchInCluster } from '../../../foundation/tls/index.ts';
 import { TestAuthority } from '../../../foundation/tls/testing/index.ts';
 import { startUnderTest } from '../testing/index.ts';
 
@@ -57,7 +57,7 @@ it('serves cluster members, and only /health and /ready to a client without a ce
   join();
   const subject = await start();
   const caller = await start(subject.url(''));
-  expect(await (await fetchMember(caller.url('/call'))).text()).toBe('secret');
+  expect(await (await fetchInCluster(caller.url('/call'))).text()).toBe('secret');
   for (const client of [undefined, { ca: authority.ca.cert }]) {
     for (const path of ['/health', '/ready']) expect(await ask(subject.url(path), client)).toMatch(/^200/);
     for (const path of ['/secret', '/metrics', '/_holdfast/calls', '/health/x']) {
@@ -99,7 +99,7 @@ it.each([
   await once(server, 'listening');
   onTestFinished(() => void server.close());
   const subject = await start(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
-  expect(await (await fetchMember(subject.url('/call'))).text()).toMatch(message);
+  expect(await (await fetchInCluster(subject.url('/call'))).text()).toMatch(message);
   subject.logged.length = 0;
   await expect(ask(subject.url('/secret'), { ...pair, ca: authority.ca.cert })).rejects.toThrow();
   await expect.poll(() => subject.logged.join()).toMatch(message);

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import {
   addresseeHeader,
   contextFromHeaders,
-  isForAnother,
+  isForAnotherService,
   ReplacedAttempts,
   type ResponseState,
 } from '../../../network/calls/serving/index.ts';
@@ -73,7 +73,7 @@ export class RequestIntake {
   /** Whether a request names another service, which had this address before. */
   isMisdirected(headers: IncomingHttpHeaders): boolean {
     const authority = (headers[':authority'] as string | undefined) ?? headers.host;
-    return this.names.every((name) => isForAnother(name, headers[addresseeHeader], authority));
+    return this.names.every((name) => isForAnotherService(name, headers[addresseeHeader], authority));
   }
 
   /** Runs `work` now, or when the injected pause ends. Returns a function that drops the waiting work. */

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { withDefaults } from '../../../foundation/schema/index.ts';
+import { withSchemaDefaults } from '../../../foundation/schema/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { currentTraceparent } from '../../../network/calls/index.ts';
 import type { AnyTables, Transaction } from '../../../storage/database/index.ts';
@@ -189,7 +189,7 @@ export class Coordinator {
     const stored = await this.log.create(record, storedKey, tx);
     const isRepeated = stored !== record;
 
-    if (isRepeated && !isDeepStrictEqual(withDefaults(schema, stored.input), input)) {
+    if (isRepeated && !isDeepStrictEqual(withSchemaDefaults(schema, stored.input), input)) {
       throw new HoldfastError('already_exists', 'This idempotency key was used with a different input.');
     }
     if (isRepeated && stored.cause?.code === 'unavailable' && !mayStillCommit(stored)) {

@@ -1,5 +1,5 @@
 /** Updates a transaction record with what only this program's definition of the transaction knows. */
-import { decodeOutput, withDefaults } from '../../../foundation/schema/index.ts';
+import { decodeOutput, withSchemaDefaults } from '../../../foundation/schema/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { currentStep, resume as resumeSaga, settle } from '../core/saga.ts';
@@ -73,7 +73,7 @@ export function claim(draft: TransactionRecord, nowMs: number, plan: DefinitionC
 
   // The defaults are stored, so that one such as a random id is the same for every step.
   const isNew = draft.version === 1;
-  const input = isNew ? draft.input : withDefaults(plan.definition?.schema, inputOf(draft));
+  const input = isNew ? draft.input : withSchemaDefaults(plan.definition?.schema, inputOf(draft));
   if (input !== draft.input) draft.inputWithDefaults = input;
 
   const attemptsMax = stepNamed(plan.definition, currentStep(draft)?.name)?.attemptsMax;

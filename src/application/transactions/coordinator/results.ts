@@ -1,5 +1,5 @@
 /** Turns the stored results of a saga's steps into what its code gets. */
-import { decodeOutput, toJsonQuickly, withDefaults } from '../../../foundation/schema/index.ts';
+import { decodeOutput, toJsonQuickly, withSchemaDefaults } from '../../../foundation/schema/index.ts';
 import { childSagasOf, type SettledChild } from '../children/define.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
@@ -25,7 +25,7 @@ export function storedResults(
     if (stored === undefined) continue;
 
     const schema = step.result ?? step.payload;
-    if (schema !== undefined && 'value' in stored) stored.value = withDefaults(schema, stored.value);
+    if (schema !== undefined && 'value' in stored) stored.value = withSchemaDefaults(schema, stored.value);
     if (step.currentName !== undefined) delete holder[step.name];
     Object.defineProperty(holder, nameInCode(step), stored);
   }

@@ -1,5 +1,10 @@
 // What a process needs to serve requests. Unlike the folder's index, it does not load the client.
-export { addresseeHeader, addresseeMetadata, isForAnother, needsAddressee } from '../addressee.ts';
+export {
+  addresseeHeader,
+  addresseeMetadata,
+  isForAnotherService,
+  mustEchoAddressee,
+} from '../addressee.ts';
 export {
   attemptHeader,
   CallContext,

@@ -6,7 +6,7 @@ import {
   type Http1Limits,
   incomplete,
   limits,
-  type Problem,
+  type ParseProblem,
   RequestReader,
   ResponseReader,
   refused,
@@ -29,7 +29,7 @@ export interface Message {
 export class MessageStream {
   /** The messages so far. The last one may be incomplete. */
   readonly messages: Message[] = [];
-  problem: Problem | undefined;
+  problem: ParseProblem | undefined;
   /** The number of complete messages. */
   whole = 0;
   readonly reader: RequestReader | ResponseReader;

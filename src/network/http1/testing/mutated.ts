@@ -62,11 +62,11 @@ export function mutatedMessages(
   let text = '';
   const count = 1 + prng.below(3);
   for (let at = 0; at < count; at++) text += message(prng, kind, below[at] ?? '');
-  return mutated(prng, text);
+  return mutateText(prng, text);
 }
 
 /** Returns the text with up to two random changes. */
-export function mutated(prng: Prng, text: string): string {
+export function mutateText(prng: Prng, text: string): string {
   let changed = text;
   for (let left = prng.below(3); left > 0; left--) {
     const at = prng.below(changed.length + 1);

@@ -4,7 +4,7 @@ import {
   chunked,
   incomplete,
   limits,
-  type Problem,
+  type ParseProblem,
   refused,
   untilClose,
 } from '../../../network/http1/index.ts';
@@ -22,7 +22,7 @@ export class BodyEndDetector {
     return this.#left === 0;
   }
 
-  get problem(): Problem | undefined {
+  get problem(): ParseProblem | undefined {
     return this.#chunks?.problem;
   }
 

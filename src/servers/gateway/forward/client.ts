@@ -3,7 +3,7 @@ import { ignore } from '../../../foundation/std/index.ts';
 import {
   limits as http1Limits,
   incomplete,
-  type Problem,
+  type ParseProblem,
   RequestReader,
   refused,
 } from '../../../network/http1/index.ts';
@@ -30,7 +30,7 @@ export interface ClientConnections {
   /** Handles a request whose head is complete. It must call `respond`, `forward` or `toApp`. */
   handle(client: ClientConnection): void;
   /** Returns the gateway's error response for a request that cannot be parsed. */
-  refusal(problem: Problem): GatewayResponse;
+  refusal(problem: ParseProblem): GatewayResponse;
   toApp(socket: Socket, bytes: Buffer): void;
   closeGently(socket: Socket): void;
   closed(client: ClientConnection): void;
@@ -246,7 +246,7 @@ export class ClientConnection {
     const end = reader.take(bytes, 0);
     if (end === incomplete) return;
     if (end === refused) {
-      this.#refuse(reader.problem as Problem);
+      this.#refuse(reader.problem as ParseProblem);
       return;
     }
     this.#isBusy = true;
@@ -266,7 +266,7 @@ export class ClientConnection {
     }
     const end = this.#bodyEnd.take(bytes, 0);
     if (end === refused) {
-      this.#refuseBody(this.#bodyEnd.problem as Problem);
+      this.#refuseBody(this.#bodyEnd.problem as ParseProblem);
       return;
     }
     const isWhole = end !== incomplete;
@@ -281,7 +281,7 @@ export class ClientConnection {
   }
 
   /** Handles a malformed body in a request that is already being forwarded. */
-  #refuseBody(problem: Problem): void {
+  #refuseBody(problem: ParseProblem): void {
     const forwarding = this.#forwarding;
     this.#forwarding = undefined;
     forwarding?.clientGone();
@@ -289,7 +289,7 @@ export class ClientConnection {
     else this.#refuse(problem);
   }
 
-  #refuse(problem: Problem): void {
+  #refuse(problem: ParseProblem): void {
     this.refuse(this.#owner.refusal(problem));
   }
 
@@ -316,6 +316,6 @@ export class ClientConnection {
   };
 }
 
-export function bodyTooLarge(bytesMax: number): Problem {
+export function bodyTooLarge(bytesMax: number): ParseProblem {
   return { status: 413, message: `The body is too large: it may have ${bytesMax} bytes.` };
 }

@@ -15,7 +15,7 @@ const getPostgres =
 const getRedis = 'install Redis 7 or newer (`sudo apt-get install redis-server` or `brew install redis`)';
 
 /** The simulated servers' state in one run. */
-export interface Served {
+export interface ServerState {
   readonly mails: readonly ReceivedMail[];
   readonly redis: RedisStore;
   /** The database of each program, by its name. */
@@ -23,7 +23,7 @@ export interface Served {
 }
 
 /** PostgreSQL, Redis and SMTP, for all runs of one simulation. Redis starts when it is first used. */
-export class Servers {
+export class SimulatedServers {
   /** A warning for each outside host that a program could not reach. */
   readonly refusals = new Map<string, string>();
   readonly #plan: Plan;
@@ -56,7 +56,7 @@ export class Servers {
   }
 
   /** Resets the servers, and lets the processes of `world` reach them. */
-  async serve(world: World): Promise<Served> {
+  async serve(world: World): Promise<ServerState> {
     const { programs } = this.#plan;
     const postgres = this.#postgres;
     const redis = new SimulatedRedis(world, () => this.#redisSocket());

@@ -13,7 +13,7 @@ import type { World } from '../world.ts';
 import { limits } from './limits.ts';
 
 /** Describes an ordinary Node program, which is simulated without using Holdfast itself. */
-export interface Standalone {
+export interface StandaloneProgram {
   readonly mainFile: string;
   readonly workingFolder: string;
   readonly scratchFolder: string;
@@ -84,7 +84,7 @@ class StandaloneInstance {
   async start(): Promise<void> {
     const world = this.#world;
     const { instance: name, service, env, args, main } = this.#program;
-    const { mainFile, workingFolder, scratchFolder } = this.#program.standalone as Standalone;
+    const { mainFile, workingFolder, scratchFolder } = this.#program.standalone as StandaloneProgram;
     this.#ports = [];
     this.#lastLines = [];
 

@@ -32,7 +32,7 @@ export class OldReleaseFails extends HoldfastError {
 }
 
 /** Runs a scenario while the plan's programs, the old release, are replaced by the new release. */
-export class Rollouts {
+export class RolloutRunner {
   readonly #successors: readonly Program[];
   readonly #scenario: Scenario;
   readonly #isGenerated: boolean;

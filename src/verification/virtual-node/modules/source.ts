@@ -1,5 +1,5 @@
 import { type AnyNode, type Identifier, type Literal, Parser, type Program } from 'acorn';
-import { declaredBy } from '../../../foundation/typescript/index.ts';
+import { namesDeclaredBy } from '../../../foundation/typescript/index.ts';
 
 /** A module's imports and exports, and its code as the body of a function, at the same lines and columns. */
 interface ModuleSource {
@@ -56,7 +56,7 @@ export function readModuleSource(file: string, code: string): ModuleSource {
       exports.push(['default', id?.name ?? names.default]);
     } else if (node.type === 'ExportNamedDeclaration' && node.declaration) {
       edits.push([node.start, node.declaration.start, '']);
-      for (const name of declaredBy(node.declaration)) exports.push([name, name]);
+      for (const name of namesDeclaredBy(node.declaration)) exports.push([name, name]);
     } else if (node.type === 'ExportNamedDeclaration' && !node.source) {
       edits.push([node.start, node.end, ';']);
       for (const each of node.specifiers) exports.push([nameOf(each.exported), nameOf(each.local)]);

@@ -1,7 +1,7 @@
 import type { TestPlace } from 'holdfast/database/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ChangedUser } from '../../changes/changed-user.ts';
-import { clusterKey, Instances } from './instances.ts';
+import { AuthenInstances, clusterKey } from './instances.ts';
 
 const anna = { username: 'anna', password: 'secret', first_name: 'Anna', last_name: 'Dunn' };
 const refused = (detail: string) => ({ detail });
@@ -10,15 +10,15 @@ const noCredentials = refused('No auth. credentials provided.');
 
 /** Acceptance tests of authen, for any database engine. */
 export function authenAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
-  let authen: Instances;
+  let authen: AuthenInstances;
 
   beforeAll(async () => {
-    authen = await Instances.start(await newPlace());
+    authen = await AuthenInstances.start(await newPlace());
   });
   afterAll(() => authen?.stop());
 
-  const ask: Instances['ask'] = (...asked) => authen.ask(...asked);
-  const brief = async (...asked: Parameters<Instances['ask']>) => {
+  const ask: AuthenInstances['ask'] = (...asked) => authen.ask(...asked);
+  const brief = async (...asked: Parameters<AuthenInstances['ask']>) => {
     const { status, body } = await ask(...asked);
     return [status, body];
   };

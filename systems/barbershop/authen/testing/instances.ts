@@ -14,14 +14,14 @@ export interface AuthenResponse {
   readonly headers: Headers;
 }
 
-export interface SignedIn {
+export interface SignedInTestUser {
   readonly id: number;
   readonly token: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
 /** Instances of authen on one database. Requests go to them round-robin, as from a gateway. */
-export class Instances {
+export class AuthenInstances {
   readonly services: readonly RunningService[];
   readonly logged: string[];
   readonly #place: TestPlace;
@@ -30,7 +30,7 @@ export class Instances {
   static async start(
     place: TestPlace,
     { count = 2, env = {} }: { count?: number; env?: Readonly<Record<string, string>> } = {},
-  ): Promise<Instances> {
+  ): Promise<AuthenInstances> {
     const logged: string[] = [];
     const variables = { HOLDFAST_REGISTRY: 'none', CLUSTER_KEY: clusterKey, ...place.env, ...env };
     const start = () =>
@@ -45,7 +45,7 @@ export class Instances {
         }),
       });
     try {
-      return new Instances(await Promise.all(Array.from({ length: count }, start)), logged, place);
+      return new AuthenInstances(await Promise.all(Array.from({ length: count }, start)), logged, place);
     } catch (error) {
       await place.remove();
       throw error;
@@ -75,7 +75,7 @@ export class Instances {
   }
 
   /** Signs up a new user and signs them in. */
-  async join(username: string, userType = 'customer'): Promise<SignedIn> {
+  async join(username: string, userType = 'customer'): Promise<SignedInTestUser> {
     const password = `secret of ${username}`;
     const body = { username, password, first_name: 'Anna', last_name: 'Dunn', user_type: userType };
     const { status, body: said } = await this.ask('POST', '/authen/signup', { body });
@@ -83,7 +83,7 @@ export class Instances {
     return this.signIn(username);
   }
 
-  async signIn(username: string): Promise<SignedIn> {
+  async signIn(username: string): Promise<SignedInTestUser> {
     const body = { username, password: `secret of ${username}` };
     const answer = await this.ask('POST', '/authen/signin', { body });
     if (answer.status !== 200)
@@ -92,7 +92,7 @@ export class Instances {
     return { id, token, headers: { authorization: `Bearer ${token}` } };
   }
 
-  async joinAsAdmin(username: string): Promise<SignedIn> {
+  async joinAsAdmin(username: string): Promise<SignedInTestUser> {
     await this.join(username);
     const headers = { 'x-holdfast-key': clusterKey };
     await this.ask('PUT', `/_holdfast/admins/${username}`, { headers });

@@ -6,7 +6,7 @@ import { Passwords } from 'holdfast/identity';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { migrations, type Tables } from '../schema.ts';
-import { Instances } from './instances.ts';
+import { AuthenInstances } from './instances.ts';
 
 const password = 'secret';
 const taken = { username: ['A user with this username already exists.'] };
@@ -16,7 +16,7 @@ const oldSpellings = ['Olga', 'olga', 'olga '];
 export function usernameAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   const host = nodeHost({ faultsAllowed: false });
   const { random } = host;
-  let authen: Instances;
+  let authen: AuthenInstances;
   let old: Database<Tables>;
   let hash: string;
 
@@ -41,7 +41,7 @@ export function usernameAcceptance(name: string, newPlace: () => Promise<TestPla
       const fillers = Array.from({ length: limits.keysFilledMax }, (_, index) => `filler ${index}`);
       await Promise.all(fillers.map(insertAsVersion3));
       for (const username of [...oldSpellings, 'Émile']) await insertAsVersion3(username);
-      authen = await Instances.start(place);
+      authen = await AuthenInstances.start(place);
     });
     afterAll(async () => {
       await old?.destroy();

@@ -1,6 +1,6 @@
 import type { TestPlace } from 'holdfast/database/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { SignedIn } from '../../authen/testing/instances.ts';
+import type { SignedInTestUser } from '../../authen/testing/instances.ts';
 import { ChatInstances } from './chat-instances.ts';
 
 const refused = (detail: string) => ({ detail });
@@ -8,9 +8,9 @@ const refused = (detail: string) => ({ detail });
 /** Acceptance tests of chat, for any database engine. */
 export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   let chat: ChatInstances;
-  let [anna, ben, carl]: SignedIn[] = [];
+  let [anna, ben, carl]: SignedInTestUser[] = [];
 
-  const ask = async (method: string, path: string, by?: SignedIn) => {
+  const ask = async (method: string, path: string, by?: SignedInTestUser) => {
     const { status, body } = await chat.ask(method, path, by?.headers);
     return [status, body];
   };
@@ -46,7 +46,7 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
     });
 
     it("lists and finds a user's own chats, and lists all chats for admins", async () => {
-      const { id, identifier } = await chat.startChat(anna as SignedIn, ben as SignedIn);
+      const { id, identifier } = await chat.startChat(anna as SignedInTestUser, ben as SignedInTestUser);
       const shown = { id, identifier, customer_id: anna?.id, employee_id: ben?.id };
       for (const member of [anna, ben]) {
         const [status, chats] = await ask('GET', '/chats/list/my', member);
@@ -70,7 +70,7 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
     });
 
     it('lets members and admins delete a chat, closing its connections', async () => {
-      const { id, identifier } = await chat.startChat(anna as SignedIn, ben as SignedIn);
+      const { id, identifier } = await chat.startChat(anna as SignedInTestUser, ben as SignedInTestUser);
       const inside = chat.connect(0, identifier, ben?.headers);
       await inside.hears('has joined');
       const gone = [404, refused('Chat not found.')];
@@ -81,7 +81,7 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
       expect(await inside.closed).toBe(4003);
       expect(inside.heard.at(-1)).toEqual({ type: 'error', detail: 'This chat was deleted.' });
       expect(await ask('DELETE', `/chats/delete/${id}`, anna)).toEqual(gone);
-      const next = await chat.startChat(anna as SignedIn, ben as SignedIn);
+      const next = await chat.startChat(anna as SignedInTestUser, ben as SignedInTestUser);
       const admin = await chat.authen.joinAsAdmin('admin2');
       expect(await ask('DELETE', `/chats/delete/${next.id}`, admin)).toEqual([204, undefined]);
     });
@@ -95,8 +95,8 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
         ['POST', '/chats/ticket?id=1'],
         ['DELETE', '/chats/delete/1'],
       ] as const;
-      const bad = { ...(anna as SignedIn), headers: { authorization: 'Bearer a.b.c' } };
-      const forged = { ...(anna as SignedIn), headers: { 'x-user': String(anna?.id) } };
+      const bad = { ...(anna as SignedInTestUser), headers: { authorization: 'Bearer a.b.c' } };
+      const forged = { ...(anna as SignedInTestUser), headers: { 'x-user': String(anna?.id) } };
       for (const [method, path] of rows) {
         const none = [401, refused('No auth. credentials provided.')];
         expect(await ask(method, path)).toEqual(none);
@@ -110,7 +110,7 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
     });
 
     it('delivers the same messages in the same order across instances', async () => {
-      const { identifier } = await chat.startChat(anna as SignedIn, ben as SignedIn);
+      const { identifier } = await chat.startChat(anna as SignedInTestUser, ben as SignedInTestUser);
       const first = chat.connect(0, identifier, anna?.headers);
       await first.hears('Anna D. has joined the conversation.');
       const second = chat.connect(1, identifier, ben?.headers);
@@ -139,7 +139,7 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
     });
 
     it('replays missed messages and deduplicates resent ones', async () => {
-      const { identifier } = await chat.startChat(anna as SignedIn, ben as SignedIn);
+      const { identifier } = await chat.startChat(anna as SignedInTestUser, ben as SignedInTestUser);
       const before = chat.connect(0, identifier, anna?.headers);
       await before.opened;
       for (let index = 1; index <= 5; index++) before.say(`number ${index}`, `${index}`);
@@ -161,8 +161,8 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
     });
 
     it('accepts a ticket once, only for its chat and only from the same origin', async () => {
-      const { id, identifier } = await chat.startChat(anna as SignedIn, ben as SignedIn);
-      const other = await chat.startChat(carl as SignedIn, ben as SignedIn);
+      const { id, identifier } = await chat.startChat(anna as SignedInTestUser, ben as SignedInTestUser);
+      const other = await chat.startChat(carl as SignedInTestUser, ben as SignedInTestUser);
       expect(await ask('POST', `/chats/ticket?id=${id}`, carl)).toEqual([404, refused('Chat not found.')]);
       const ticket = async () => {
         const [status, body] = await ask('POST', `/chats/ticket?id=${id}`, anna);

@@ -4,7 +4,7 @@ import { nodeHost } from 'holdfast/host/node';
 import { type RunningService, startService } from 'holdfast/service';
 import { freePort } from 'holdfast/service/testing';
 import { createLogger } from 'holdfast/telemetry';
-import { clusterKey, Instances, type SignedIn } from '../../authen/testing/instances.ts';
+import { AuthenInstances, clusterKey, type SignedInTestUser } from '../../authen/testing/instances.ts';
 import { RecordingChatClient } from '../../load/chatter.ts';
 import { readEnvironment } from '../environment.ts';
 import { chatService } from '../service.ts';
@@ -15,7 +15,7 @@ export interface ChatResponse {
 }
 
 interface Parts {
-  readonly authen: Instances;
+  readonly authen: AuthenInstances;
   readonly services: readonly RunningService[];
   readonly startAll: () => Promise<readonly RunningService[]>;
   readonly logged: string[];
@@ -24,7 +24,7 @@ interface Parts {
 
 /** Two linked chat instances on one database, together with authen. */
 export class ChatInstances {
-  readonly authen: Instances;
+  readonly authen: AuthenInstances;
   readonly logged: string[];
   readonly #place: TestPlace;
   readonly #startAll: Parts['startAll'];
@@ -39,7 +39,7 @@ export class ChatInstances {
     discovery?: Discovery,
   ): Promise<ChatInstances> {
     const addresses = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
-    const authen = await Instances.start(authenPlace ?? (await newSqlite()), { count: 1, env });
+    const authen = await AuthenInstances.start(authenPlace ?? (await newSqlite()), { count: 1, env });
     const logged: string[] = [];
     const log = createLogger({
       format: 'text',
@@ -99,7 +99,7 @@ export class ChatInstances {
   }
 
   /** Starts a chat between two users and returns its id and identifier. */
-  async startChat(customer: SignedIn, employee: SignedIn) {
+  async startChat(customer: SignedInTestUser, employee: SignedInTestUser) {
     const { status, body } = await this.ask(
       'POST',
       `/chats/start?employee_id=${employee.id}`,

@@ -2,23 +2,23 @@ import { openDatabase } from 'holdfast/database';
 import type { TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { SignedIn } from '../../authen/testing/instances.ts';
+import type { SignedInTestUser } from '../../authen/testing/instances.ts';
 import { migrations } from '../schema.ts';
 import { ChatInstances } from './chat-instances.ts';
 
 /** Acceptance tests of message history and read marks, for any database engine. */
 export function readingAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   let chat: ChatInstances;
-  let [anna, ben, carl]: SignedIn[] = [];
+  let [anna, ben, carl]: SignedInTestUser[] = [];
 
-  const ask = async (method: string, path: string, by?: SignedIn) => {
+  const ask = async (method: string, path: string, by?: SignedInTestUser) => {
     const { status, body } = await chat.ask(method, path, by?.headers);
     return [status, body];
   };
 
   /** Creates a chat in which each of `speakers` sends one message, in order. */
-  async function chatWith(...speakers: SignedIn[]) {
-    const started = await chat.startChat(anna as SignedIn, ben as SignedIn);
+  async function chatWith(...speakers: SignedInTestUser[]) {
+    const started = await chat.startChat(anna as SignedInTestUser, ben as SignedInTestUser);
     const connected = new Map(
       [anna, ben].map((by) => [by, chat.connect(0, started.identifier, by?.headers)]),
     );
@@ -42,8 +42,8 @@ export function readingAcceptance(name: string, newPlace: () => Promise<TestPlac
     afterAll(() => chat?.stop());
 
     it('shows the messages of a chat, page by page from the end', async () => {
-      const a = anna as SignedIn;
-      const b = ben as SignedIn;
+      const a = anna as SignedInTestUser;
+      const b = ben as SignedInTestUser;
       const { id } = await chatWith(a, b, a, b, a);
       const seqs = async (query: string) => {
         const [status, messages] = await ask('GET', `/chats/messages?id=${id}${query}`, b);
@@ -65,7 +65,7 @@ export function readingAcceptance(name: string, newPlace: () => Promise<TestPlac
     });
 
     it('shows messages only to members and rejects invalid numeric parameters', async () => {
-      const { id } = await chatWith(anna as SignedIn);
+      const { id } = await chatWith(anna as SignedInTestUser);
       const gone = [404, { detail: 'Chat not found.' }];
       for (const row of ['GET /chats/messages?', 'PUT /chats/read?seq=1&'] as const) {
         const [method, path] = row.split(' ') as [string, string];
@@ -92,10 +92,10 @@ export function readingAcceptance(name: string, newPlace: () => Promise<TestPlac
     });
 
     it('never moves a read mark backwards or beyond the last message', async () => {
-      const a = anna as SignedIn;
-      const b = ben as SignedIn;
+      const a = anna as SignedInTestUser;
+      const b = ben as SignedInTestUser;
       const { id } = await chatWith(a, b, a, a, a);
-      const unread = async (by: SignedIn) => {
+      const unread = async (by: SignedInTestUser) => {
         const [, chats] = await ask('GET', '/chats/overview', by);
         return (chats as { id: number; unread: number }[]).find((each) => each.id === id)?.unread;
       };
@@ -149,8 +149,8 @@ export function readingAcceptance(name: string, newPlace: () => Promise<TestPlac
     };
 
     it("lists a user's chats in an overview, most recent message first", async () => {
-      const a = anna as SignedIn;
-      const b = ben as SignedIn;
+      const a = anna as SignedInTestUser;
+      const b = ben as SignedInTestUser;
       const first = await chatWith(a);
       const silent = await chatWith();
       const last = await chatWith(b, a);

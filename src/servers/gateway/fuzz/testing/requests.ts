@@ -6,8 +6,8 @@ import { pick } from '../../../../foundation/std/testing/index.ts';
 import {
   type Message,
   MessageStream,
-  mutated,
   mutatedMessages,
+  mutateText,
 } from '../../../../network/http1/testing/index.ts';
 import { cases } from '../../conformance/testing/cases/index.ts';
 import { Connection } from '../../conformance/testing/connection.ts';
@@ -115,7 +115,7 @@ export class RequestFuzz implements Fuzz {
 function mutatedRequests(prng: Prng): string {
   if (prng.chance(0.5)) return mutatedMessages(prng, 'requests', ['/up/1', '/up/2', '/up/3']);
   const { sent } = pick(prng, cases);
-  return mutated(prng, typeof sent === 'string' ? sent : sent.join(''));
+  return mutateText(prng, typeof sent === 'string' ? sent : sent.join(''));
 }
 
 function finalAnswers({ answers }: Connection): Message[] {
