@@ -7,7 +7,6 @@ import { names } from './candidates.ts';
 import type { FanOut, Latency } from './fan-out.ts';
 import * as settings from './settings.ts';
 
-const cheaperMin = 0.85;
 const p50RatioMax = 2;
 const p99MaxMs = 50;
 
@@ -71,7 +70,7 @@ function figuresTable(
 }
 
 function targetLines(fanOut: FanOut, syncMs: number): readonly string[] {
-  const { name } = fanOut.crowd;
+  const { name, cheaperMin } = fanOut.crowd;
   const cheaper = cheaperBy(fanOut, names.durable);
   const latencyOf = (candidate: string) => fanOut.latencies.find((latency) => latency.name === candidate);
   const { p50Ms = Number.NaN, p99Ms = Number.NaN } = latencyOf(names.durable) ?? {};

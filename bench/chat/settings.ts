@@ -4,12 +4,14 @@ export interface Crowd {
   readonly members: number;
   /** Messages that all members together send. */
   readonly perS: number;
+  /** The target for socket.io's CPU time over ours. */
+  readonly cheaperMin: number;
 }
 
 /** The rates are low enough for socket.io to sustain. */
 export const crowds: readonly Crowd[] = [
-  { name: 'one room of 100', rooms: 1, members: 100, perS: 250 },
-  { name: '1,000 rooms of 2', rooms: 1_000, members: 2, perS: 2_500 },
+  { name: 'one room of 100', rooms: 1, members: 100, perS: 250, cheaperMin: 0.85 },
+  { name: '1,000 rooms of 2', rooms: 1_000, members: 2, perS: 2_500, cheaperMin: 0.55 },
 ];
 
 /** `HOLDFAST_BENCH_ROUNDS=1` for a trial. */

@@ -57,3 +57,19 @@ it('does not commit a local step whose saga the database has lost', async () => 
   expect(await notes(shop, 't')).toEqual([]);
   expect((await sql`SELECT id FROM holdfast_shop_log`.execute(shop.database)).rows).toEqual([]);
 });
+
+it('commits a local step that signals its own saga in its transaction', async () => {
+  const start = await openStage(newPostgres, ['shop']);
+  const saga = defineSaga('order')
+    .local('finish', {
+      async run({ tx, transactionId }) {
+        await note('t', 'finish')({ tx });
+        await shop.saga.signal(transactionId, 'reply', 'yes', { tx });
+      },
+    })
+    .waitFor('reply', { timeoutMs: 60_000 });
+  const shop = await start('shop', { migrations: table('t'), transactions: { saga } });
+
+  expect(await shop.saga.run(undefined, { timeoutMs: 5_000 })).toMatchObject({ reply: 'yes' });
+  expect(await notes(shop, 't')).toEqual(['finish']);
+});

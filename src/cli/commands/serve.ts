@@ -4,6 +4,7 @@ import { nodeHost } from '../../foundation/host/node/index.ts';
 import type { Topology } from '../../operations/topology/index.ts';
 import { ServedProcess } from '../../servers/serve/index.ts';
 import type { RunCommand } from '../invocation.ts';
+import { launcherVariable, watchParents } from '../up/driver/parents.ts';
 import { loopback } from '../up/options.ts';
 import { requireProject } from './project.ts';
 import { checkServices } from './services.ts';
@@ -19,6 +20,10 @@ export const run: RunCommand = async (invocation) => {
   const folder = dirname(configFile);
   process.chdir(folder);
   const host = nodeHost({ faultsAllowed: false });
+
+  // On an older Node this process is the child of a launcher, and must not keep the port if that is killed.
+  const launcher = { [launcherVariable]: environment[launcherVariable] };
+  watchParents(launcher, () => process.kill(process.pid, 'SIGTERM'));
 
   await runProcess({ name: 'holdfast' }, host, ({ onBug }) => {
     const address = addressOf(topology, environment);

@@ -79,8 +79,6 @@ export class Coordinator {
     this.#context = context;
     this.#definitions = definitions;
     this.#outcomes = new OutcomeWaiters(context.host.clock, async (id) => {
-      if (this.#scheduler.isRunning(id)) return undefined;
-
       const record = await log.get(id);
       await this.#scheduler.hasten(record);
       return record;

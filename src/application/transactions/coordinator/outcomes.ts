@@ -12,8 +12,7 @@ export interface WaitOptions<Results> {
   readonly timeoutMs?: number | undefined;
 }
 
-/** Resolves with undefined if this instance executes the transaction, and so reports every new version. */
-type ReadRecord = (id: string) => Promise<TransactionRecord | undefined>;
+type ReadRecord = (id: string) => Promise<TransactionRecord>;
 
 /** Lets callers wait for transactions, whichever coordinator executes them. */
 export class OutcomeWaiters {
@@ -81,6 +80,7 @@ export class OutcomeWaiters {
     return new Promise((resolve) => {
       let newest = known;
       let isReading = false;
+      let hasAdvancedHere = false;
 
       const end = (): void => {
         timer.cancel();
@@ -88,20 +88,29 @@ export class OutcomeWaiters {
         resolve(newest);
       };
 
-      const listener = (record: TransactionRecord): void => {
+      const consider = (record: TransactionRecord): void => {
         if (record.version > newest.version) newest = record;
         if (isReady(newest)) end();
+      };
+
+      const listener = (record: TransactionRecord): void => {
+        hasAdvancedHere = true;
+        consider(record);
       };
 
       const poll = async (): Promise<void> => {
         if (clock.nowMs() >= endMs) return end();
         timer = later();
-        if (isReading) return;
+
+        // While this instance keeps storing new versions, the log has nothing newer to tell.
+        const skipsRead = isReading || hasAdvancedHere;
+        hasAdvancedHere = false;
+        if (skipsRead) return;
+
         isReading = true;
         // While the log cannot be read the outcome is unknown, which is reported at the deadline.
-        const record = await this.#read(id).catch(() => undefined);
+        await this.#read(id).then(consider, () => {});
         isReading = false;
-        if (record !== undefined) listener(record);
       };
 
       const later = () => clock.setTimer(Math.min(limits.outcomePollMs, endMs - clock.nowMs()), poll);

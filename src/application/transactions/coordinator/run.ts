@@ -66,6 +66,8 @@ export class TransactionRun {
   readonly #definition: TransactionDefinition | undefined;
   #record: TransactionRecord;
   #thrown: unknown;
+  /** Whether a signal or a cancellation has changed the record during a local step. */
+  #hasHadVersionConflict = false;
 
   constructor(
     parts: TransactionRunDependencies,
@@ -183,15 +185,16 @@ export class TransactionRun {
           if (isCancelling(draft)) throw new Cancelled();
           this.#settle(draft, outcome, nowMs);
         });
-        // A repeated run often follows a signal that has changed the record, so it checks the version before
-        // it commits.
-        if (runCount > 1) return log.change(this.#record, change, tx);
+        // A repeated run often follows a signal that has changed the record, perhaps one that the step itself
+        // sends. So it checks the version before it commits.
+        if (runCount > 1 || this.#hasHadVersionConflict) return log.change(this.#record, change, tx);
         return log.changeAtCommit(this.#record, change, tx);
       });
     } catch (error) {
       if (error instanceof FencedError || isOutcomeUnknown(error)) throw error;
 
       if (log.tableOf(this.#record).isVersionConflict(error)) {
+        this.#hasHadVersionConflict = true;
         await this.#store(resumeAfterChange);
         return undefined;
       }

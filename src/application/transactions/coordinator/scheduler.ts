@@ -98,10 +98,6 @@ export class Scheduler {
     return this.#state === 'open' ? limits.runsMax - this.#runs.size : 0;
   }
 
-  isRunning(id: string): boolean {
-    return this.#runs.has(id);
-  }
-
   resume(): void {
     this.#poller.within(0);
     this.#maintenance.within(0);
