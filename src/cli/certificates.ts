@@ -39,8 +39,8 @@ export function openCertificateAuthority(home: string): KeyPair {
 }
 
 /**
- * Puts a service's own certificate into a folder, unless it is there. Its key stays on the CA's machine, so
- * it lasts as long as the CA, and needs no renewal.
+ * Issues a service's own certificate into a folder, unless it is already there. Its private key never leaves
+ * the CA's machine, so the certificate is valid for as long as the CA, and needs no renewal.
  */
 export function ensureServiceCertificate(
   folder: string,

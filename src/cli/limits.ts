@@ -5,15 +5,18 @@ export const limits = {
   backoffMaxMs: 1000,
   /** A process that ran this long is no longer crash-looping, and its backoff is reset. */
   steadyMs: 5000,
-  /** How much longer than its crashed predecessor a process has to stay up before it counts as ready. */
+  /**
+   * After a crash, the new process counts as ready only once it has stayed up this much longer than the one
+   * that crashed.
+   */
   probationMarginMs: 1000,
   /** How long all processes have to stay ready before `up` says that they are. */
   readyHoldMs: 300,
   /** Node's usual inspector port, which `up --inspect` takes if it is free. */
   inspectPort: 9229,
   /**
-   * How often the inspected process extends the time limit of the shared clock, and by how much, which is
-   * less than any timeout.
+   * How often, and by how much, the inspected process extends the time up to which the shared clock may run.
+   * The extension is shorter than any timeout.
    */
   inspectAdvanceMs: 10,
   inspectLeadMs: 40,
@@ -41,7 +44,9 @@ export const limits = {
   restartAllMaxMs: 30 * 60_000,
   /** How long the other processes wait for the registry at startup. */
   registryWaitMaxMs: 3000,
-  /** How long the collector and the console let the others start first. */
+  /**
+   * The longest that the collector and the console delay their start, to let the other processes start first.
+   */
   watchersDelayMaxMs: 5000,
   /** How long ports held by the orphans of a killed `up` are waited for. */
   orphansWaitMaxMs: 3000,
@@ -87,7 +92,7 @@ export const limits = {
   /** The largest body is a drill's verdict, with several minutes of samples. */
   controlBodyBytesMax: 512 * 1024,
   controlConnectionsMax: 256,
-  /** Unauthenticated connections. A new one beyond this closes the oldest. */
+  /** The maximum number of unauthenticated connections. Beyond it, a new connection closes the oldest. */
   controlUnauthenticatedMax: 32,
   /** How often connections are checked for an incomplete request. */
   controlCheckMs: 500,
@@ -117,7 +122,10 @@ export const limits = {
   /** How often the parent process is checked. */
   parentPollMs: 500,
   parentsMax: 8,
-  /** Signals that come this close together are one: npm passes Ctrl-C on to a process that got it already. */
+  /**
+   * Signals that arrive this close together count as one, because npm forwards Ctrl-C to a process that has
+   * already received it.
+   */
   sameSignalMs: 30,
   sameSignalUnderNpmMs: 300,
   /**
@@ -127,7 +135,7 @@ export const limits = {
   guardsMax: 10,
   /** How long killed processes are waited for before `up` ends. */
   killWaitMaxMs: 1000,
-  /** How long a config may take to load before help does without it. */
+  /** How long the help command waits for the config to load before it prints without it. */
   helpConfigWaitMaxMs: 2000,
   /** Timeout for a process to report its upstreams. */
   explainTimeoutMs: 3000,

@@ -32,7 +32,8 @@ export function buildProgram(surroundings: Surroundings, systems: LoadedSystems,
   configure(program, surroundings);
   addPlaces(program);
   for (const builtin of builtinCommands) {
-    // If a system has the name of a newer command, it keeps it, and the command becomes `holdfast:<name>`.
+    // If a system has the same name as a newer built-in command, the system keeps the name, and the command
+    // becomes `holdfast:<name>`.
     const name = isSystem(builtin.name, systems) ? `${builtinPrefix}${builtin.name}` : builtin.name;
     addBuiltin(program, { ...builtin, name }, surroundings);
   }

@@ -5,7 +5,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 export interface Workspace {
   /** Undefined when there is no config here or above. */
   readonly configFile: string | undefined;
-  /** The config's path as a user reads it. */
+  /** The config's path, formatted for display. */
   readonly config: string;
   readonly dataFolder: string;
 }

@@ -43,8 +43,9 @@ export const MessageSent = defineEvent(
 );
 export const ChatDeleted = defineEvent('chat.deleted', z.object(ofChat), byChat);
 /**
- * The facts of a deleted chat for the warehouse, published in parts before `ChatDeleted`. Its other events
- * may be missing, because an older release published none. `messages` are `[seq, userId, atMs]`.
+ * The warehouse facts of a deleted chat, published in parts before `ChatDeleted`. They are needed because the
+ * chat's earlier events may be missing: an older release published none. Each item of `messages` is `[seq,
+ * userId, atMs]`.
  */
 export const ChatErased = defineEvent(
   'chat.erased',

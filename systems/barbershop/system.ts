@@ -12,7 +12,10 @@ import { ChatApi } from './contracts/chat.ts';
 import { demo } from './demo/demo.ts';
 
 const retries = {
-  /** Clients rely on a 504 after this long. By default a slow attempt of a typed operation keeps running. */
+  /**
+   * Clients rely on a 504 after this long, so it is set explicitly. By default a slow attempt of a typed
+   * operation keeps running.
+   */
   attemptTimeoutMs: 2_000,
   /**
    * Clients also rely on PUT and DELETE being retried on another instance before that timeout. By default

@@ -1,4 +1,7 @@
-/** A spreadsheet evaluates such a field. Leading apostrophes count too, so that escaping is reversible. */
+/**
+ * Matches a field that a spreadsheet would evaluate as a formula. Leading apostrophes match too, so that
+ * escaping is reversible.
+ */
 const formula = /^'*(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/;
 
 /** Writes text as a CSV field (RFC 4180). An apostrophe in front keeps a formula from being evaluated. */

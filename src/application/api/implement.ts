@@ -85,7 +85,10 @@ export interface Implementation<
     request: AuthenticationRequest,
     context: NoInfer<Scope<Uses, Tables, Env, Sagas, State>>,
   ): Who | undefined | null | Promise<Who | undefined | null>;
-  /** Decides for each operation whether the user may call it, before validation. All but `true` is a 403. */
+  /**
+   * Decides for each operation whether the user may call it, before validation. Any result other than `true`
+   * gives a 403.
+   */
   readonly authorize?: Authorizers<NoInfer<A>, NoInfer<Who>>;
   /** Wraps every handler. The first entry is the outermost. */
   readonly middleware?: MiddlewareChain<

@@ -43,7 +43,10 @@ export const streamLimits = {
    * missed heartbeats.
    */
   heartbeatMs: 15_000,
-  /** Reconnections in a row without an item, after pauses that double: 25 s in all. */
+  /**
+   * The maximum number of consecutive reconnections that deliver no item. The pauses between them double, and
+   * total 25 s.
+   */
   reconnectsMax: 8,
   backoffMs: 100,
 } as const;

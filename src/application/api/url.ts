@@ -31,8 +31,8 @@ export function urlReader(schema: Schema, isPartial: boolean): UrlReader {
     const otherSchema = typeof additionalProperties === 'object' ? { ...additionalProperties } : {};
     const other = urlValueConverter(otherSchema, root);
 
-    // Clients send no parameter for an empty list, and generated clients none for null. So these are the
-    // defaults of required fields, unless the field may be in the body.
+    // Clients omit the parameter for an empty list, and generated clients also omit it for null. A missing
+    // required field therefore defaults to an empty list or to null, unless the field may be in the body.
     const defaulted = isPartial ? [] : required;
     const lists = defaulted.filter((name) => arraySchemaOf(properties[name] ?? {}, root));
     const nullable = defaulted.filter((name) => jsonTypesOf(properties[name] ?? {}, root).includes('null'));

@@ -5,7 +5,7 @@ const batchLengthMax = 128;
 /** A write that takes longer shows that the database or the process is busy. */
 const quickWriteMs = 2;
 const gatherMsMax = 15;
-/** A batch of this length is not worth delaying. */
+/** A batch with this many rows is written at once, without waiting for more. */
 const gatheredLength = 8;
 
 interface Entry<Row> {
@@ -35,8 +35,9 @@ export class Batcher<Row extends { readonly id: string }> {
   }
 
   /**
-   * A commit costs far more than a row. So after a slow write, a few rows that have had to wait for it wait
-   * about as long again for others. The row of a single caller never does.
+   * Returns how long to wait for more rows, because a commit costs far more than a row. If a few rows were
+   * queued during a slow write, they wait about as long again so that the batch can grow. A lone caller's row
+   * is never delayed.
    */
   #gatherMs(writeMs: number): number {
     if (this.#queue.length >= gatheredLength) return 0;

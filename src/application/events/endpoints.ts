@@ -41,7 +41,8 @@ export function eventEndpoints({ service, producer, status }: Parts, context: Se
   });
   const pullFor = (request: EndpointRequest): Promise<unknown> => {
     const pull = pullIn(Object(request.body));
-    // A pull moves the position up to which events may be deleted.
+    // The caller must be the consumer that it claims to be, because a pull advances the position up to which
+    // events may be deleted.
     checkClaim(request, pull.consumer.split('/')[0] ?? '');
     return publishing().pull(pull);
   };

@@ -20,7 +20,10 @@ export interface FeedPage<Types> {
   readonly events: readonly Received<Types>[];
   /** Where the next read continues. */
   readonly cursor: FeedCursor;
-  /** Events that were deleted unread, because an operator had the producer forget this consumer. */
+  /**
+   * The number of events that were deleted before this consumer read them, because an operator removed the
+   * consumer from the producer.
+   */
   readonly missed: number;
   /** Events that were read earlier, and that a restore or a failover has removed from the producer. */
   readonly lost: number;
@@ -30,7 +33,9 @@ export interface FeedPage<Types> {
 export interface EventFeed<Types = readonly EventType[]> {
   /** Returns a position that is not before any event committed before this call. */
   head(signal?: AbortSignal): Promise<number>;
-  /** Returns the next events without waiting for new ones. The producer keeps all after `committed`. */
+  /**
+   * Returns the next events without waiting for new ones. The producer retains every event after `committed`.
+   */
   read(
     after: FeedCursor,
     options: { readonly committed: FeedCursor; readonly signal?: AbortSignal | undefined },

@@ -6,7 +6,7 @@ export const limits = {
   batchMax: 500,
   /** A response of the feed ends after this many bytes of payloads. */
   pageLengthMax: 2 * 1024 * 1024,
-  /** Positions that one request scans for a consumer's events. */
+  /** The maximum number of log positions that one feed request scans for a consumer's events. */
   scanMax: 10_000,
   /** How long an event is kept, by default, once every consumer has read it. */
   retentionMs: 7 * 24 * 3_600_000,
@@ -28,8 +28,8 @@ export const limits = {
   /** While consumers wait, an instance looks this often for events that other instances have committed. */
   pollMs: 10,
   /**
-   * The polling intervals, without and with LISTEN, once polling has found no unannounced event for
-   * `idleAfterMs`.
+   * The polling intervals without and with LISTEN. They apply once `idleAfterMs` has passed without polling
+   * finding an event for which no notification was sent.
    */
   idlePollMs: 100,
   listeningPollMs: 1_000,

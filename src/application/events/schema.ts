@@ -45,7 +45,7 @@ export interface Tables {
     version: number;
     /** The `mark` of the last page, or empty. */
     mark: string;
-    /** How many positions the partition has read that the producer has lost since. */
+    /** How many positions this partition had read that the producer later lost in a restore or a failover. */
     lost: number;
   };
   /** Invariant: the first row of a key is `retrying` or `dead`, and its later rows are `waiting`. */
@@ -108,7 +108,7 @@ const additions: Migrations = [
 ];
 
 function migrationsFor(system: 'sqlite' | 'postgresql'): Migrations {
-  // This text is checksummed, so it stays as it was released.
+  // Do not change this text: released migrations are checksummed.
   const id = system === 'sqlite' ? '{id}' : 'BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY';
   const partition = 'service TEXT NOT NULL, consumer TEXT NOT NULL, part INTEGER NOT NULL';
   return [

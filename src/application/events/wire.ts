@@ -2,7 +2,7 @@ import { eventsPath } from '../../foundation/std/index.ts';
 
 export { eventsPath };
 
-/** A consumer posts a `EventsRequest` here, and the producer responds with a `EventPage`. */
+/** A consumer posts an `EventsRequest` here, and the producer responds with an `EventPage`. */
 export const feedPath = `${eventsPath}/v1/feed`;
 
 /**
@@ -31,10 +31,11 @@ export interface EventPage {
   /** A random name of the producer's log. It changes when the producer's database is created anew. */
   readonly stream: string;
   readonly events: readonly StoredEvent[];
-  /** There are no other events for this partition up to this position. */
+  /** The position to continue from. The page contains all of this partition's events up to it. */
   readonly next: number;
   /**
-   * How many positions after the consumer's were deleted: 0 unless an operator had the consumer forgotten.
+   * How many positions after the consumer's cursor were deleted unread. It is 0 unless an operator removed
+   * the consumer from the producer.
    */
   readonly missed: number;
   readonly mark?: Mark | undefined;
@@ -85,7 +86,7 @@ export interface ConsumerStatus {
    */
   readonly lost?: number | undefined;
   readonly retrying: number;
-  /** Events behind a failed one with the same key. */
+  /** The number of events that are blocked behind a failed event with the same key. */
   readonly waiting: number;
   readonly dead: number;
   readonly deadLetters: readonly DeadLetter[];

@@ -56,7 +56,8 @@ function refuseOtherDialects(cron: string): void {
     );
   }
 
-  // Quartz has no day 0, and 1-5 is the working week as cron counts it.
+  // Numeric weekdays are ambiguous between cron and Quartz, with two exceptions: Quartz has no day 0, and 1-5
+  // is cron's Monday to Friday.
   const isAmbiguous = /(^|,)[1-7]/.test(weekday) && !weekday.includes('0') && weekday !== '1-5';
   if (isAmbiguous)
     throw new Error('Day 1 is Monday here, but Sunday in Quartz and on AWS: name the days, such as MON.');

@@ -76,7 +76,7 @@ async function show(parts: Parts, body: Body): Promise<object> {
   return job;
 }
 
-/** A dead letter gets all its attempts again, and a delayed job becomes due. */
+/** Retrying resets a dead letter's attempts, and makes a delayed job due at once. */
 const retry = (parts: Parts, body: Body): Promise<object> =>
   change(parts, body, {
     statement: `UPDATE holdfast_jobs SET state = 'ready', due = :nowMs, interruptions = 0,

@@ -104,7 +104,7 @@ export class Enqueuer implements JobTable {
   #idStamp({ created }: EnqueueSettings): string {
     this.#lastStamp = Math.max(this.#lastStamp + 1, created * 1_024);
 
-    // Two small integers are much quicker to format than one large one.
+    // The time is split into two small integers, which are much quicker to format than one large one.
     const high = Math.floor(this.#lastStamp / 2 ** 28);
     const low = this.#lastStamp % 2 ** 28;
     return hex(high, 7) + hex(low, 7);
@@ -150,7 +150,10 @@ export class Enqueuer implements JobTable {
     return rows.map(({ id }) => id);
   }
 
-  /** Marks the jobs of a key, then deletes those not running. The marking locks them in their state. */
+  /**
+   * Marks all jobs with the key as cancelled, then deletes those that are not running. The update locks the
+   * rows, so their state cannot change in between.
+   */
   async #cancel(query: RunSql, job: Pick<EnqueueSettings, 'name' | 'key'>): Promise<boolean> {
     const found = await query<Pick<JobRow, 'id' | 'state'>>(
       `UPDATE holdfast_jobs SET cancelled = 1

@@ -39,7 +39,10 @@ export const limits = {
   leaseMs: 5_000,
   /** Another instance takes over an instance's jobs when it has seen no heartbeat for this long. */
   takeoverMs: 6_000,
-  /** An instance without attempts gives up its lease after this long, and then writes nothing. */
+  /**
+   * An instance that has run no jobs for this long gives up its lease, and then stops writing to the
+   * database.
+   */
   idleMs: 10_000,
   /**
    * After this many lost leases in a row, a job is suspected of crashing its process. An instance runs one
@@ -52,7 +55,10 @@ export const limits = {
 
   /** A shared transaction takes further jobs for this long, which bounds how long it holds locks. */
   batchMs: 25,
-  /** On PostgreSQL, another shared transaction begins when all that are open have taken this long. */
+  /**
+   * On PostgreSQL, an additional shared transaction begins when every open one has been running for this
+   * long.
+   */
   slowBatchMs: 50,
   transactionsMax: 4,
 

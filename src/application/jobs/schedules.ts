@@ -22,11 +22,17 @@ interface Entry extends ScheduleTiming {
 }
 
 interface Contest {
-  /** The value in the row's `contested` column when the contest began. */
+  /**
+   * The value of the row's `contested` column at the time this instance marked the stored schedule as
+   * different from its own.
+   */
   readonly mark: number;
   /** The due time that this instance wants to fire. */
   readonly dueMs: number;
-  /** When the contest is won, on the monotonic clock so that a clock jump does not shorten the wait. */
+  /**
+   * When this instance may replace the stored schedule with its own. It uses the monotonic clock, so that a
+   * clock jump does not shorten the wait.
+   */
   readonly endMs: number;
 }
 
@@ -72,7 +78,10 @@ export class ScheduleRunner {
     }
   }
 
-  /** Makes `fire` clear the `contested` mark of these schedules, each given as its name and its text. */
+  /**
+   * Makes `fire` clear the `contested` mark of these schedules, which tells other instances that the stored
+   * definition is still in use. Each entry is a schedule's name and its text.
+   */
   defend(contested: ReadonlySet<string>): void {
     for (const entry of this.#entries) {
       const isContested = contested.has(`${entry.name} ${entry.times.text}`);

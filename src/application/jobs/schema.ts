@@ -7,7 +7,7 @@ export interface JobRow {
   readonly name: string;
   /** Each state has its own partial index, so that many delayed jobs do not slow the search for due ones. */
   readonly state: 'delayed' | 'ready' | 'suspect' | 'running' | 'dead';
-  /** The group, or empty. */
+  /** The job's group, or an empty string if it has none. */
   readonly grp: string;
   /** The priority, negated. */
   readonly rank: number;

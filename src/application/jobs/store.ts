@@ -63,7 +63,7 @@ export class JobStore {
     };
   }
 
-  /** Runs a transaction that orders itself by row locks, so it needs no serializable isolation. */
+  /** Runs a transaction that relies on row locks for ordering, so it needs no serializable isolation. */
   transaction<T>(work: (query: RunSql) => Promise<T>): Promise<T> {
     const builder = this.database.transaction().setIsolationLevel('read committed');
     return builder.execute(async (tx) => {

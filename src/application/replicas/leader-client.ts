@@ -184,7 +184,8 @@ export class LeaderClient {
       pending.timer = clock.setTimer(pending.diskFullDeadlineMs - nowMs, () => this.#late(pending));
     }
 
-    // No attempt starts shortly before the deadline: if it were cut off, its outcome would be unknown.
+    // No attempt is started shortly before the deadline, because its outcome would be unknown if the deadline
+    // interrupted it.
     if (pending.diskFullDeadlineMs - nowMs < limits.diskFullRetryMsMin) this.#late(pending);
     else this.#step({ type: 'turned-away', request: pending, replica });
   }
@@ -197,7 +198,7 @@ export class LeaderClient {
     } else if (error.retryable) {
       this.#step({ type: 'turned-away', request: pending, replica });
     } else {
-      // No other replica would accept the request either.
+      // The request fails at once, because any other replica would reject it for the same reason.
       this.#settle(pending, () => pending.reject(error));
     }
   }

@@ -14,7 +14,9 @@ export const limits = {
   checkTimeoutMs: 1_000,
   /** How many redirects and failures are acted on at once, before waiting for the next round of checks. */
   immediateRetriesMax: 3,
-  /** A repeated refusal of a peer is logged the first time, and then once in this many. */
+  /**
+   * A repeated refusal of a peer is logged the first time, and after that only once per this many refusals.
+   */
   refusalsEach: 100,
   refusedPeersMax: 512,
   replicasMax: 9,

@@ -73,13 +73,16 @@ export function errorHeaders(response: ErrorResponse): Record<string, string> {
   return headers;
 }
 
-/** @internal A formatter that fails must not end the process, or show its error to the client. */
+/**
+ * @internal Falls back to the default error body if the service's formatter throws, which must not end the
+ * process or reach the client.
+ */
 export function withFallback(own: ErrorBody | undefined, log: Pick<Logger, 'error'>): ErrorBody {
   if (own === undefined) return defaultErrorBody;
   return (response) => {
     try {
       const body = own(response) ?? defaultErrorBody(response);
-      // Throws here, and not where the body is sent, if it cannot be serialized.
+      // Serializes the body early, so that a failure is caught here instead of when the response is sent.
       JSON.stringify(body);
       return body;
     } catch (error) {

@@ -1,17 +1,23 @@
 /** Defaults and bounds of a service. Every one can be set in its definition. */
 export const limits = {
-  /** Connections of all callers together; one more is closed at once. */
+  /** The maximum number of connections from all callers together. Any further one is closed at once. */
   connectionsMax: 10_000,
-  /** Requests and gRPC calls being handled; one more gets 503 with Retry-After. */
+  /** The maximum number of requests and gRPC calls in flight. Any further one gets a 503 with Retry-After. */
   requestsInFlightMax: 4_096,
-  /** Pipelined requests of one HTTP/1.1 connection without a response; one more closes it. */
+  /**
+   * The maximum number of unanswered pipelined requests on one HTTP/1.1 connection. Exceeding it closes the
+   * connection.
+   */
   pipelinedMax: 100,
   /** The Retry-After of the 503 for exceeding `requestsInFlightMax`. */
   retryAfterS: 1,
   /** A handler whose caller has left counts as in flight until it ends, at most this long. */
   abandonedKeptMs: 30_000,
 
-  /** Request line and headers together: 8192 characters of text fit, percent-encoded. */
+  /**
+   * The maximum size of the request line and headers together. It leaves room for 8192 characters of
+   * percent-encoded text.
+   */
   headBytesMax: 96 * 1024,
   /** Headers of one request. */
   headersMax: 200,
@@ -33,7 +39,10 @@ export const limits = {
   forwardedCallsMax: 128,
   /** The idle timeout of an HTTP/2 connection. */
   http2IdleTimeoutMs: 10 * 60_000,
-  /** After an error a connection is read this long: a reset would destroy the response in transit. */
+  /**
+   * After an error, input is still read and discarded for this long, because closing at once would send a
+   * reset that destroys the response in transit.
+   */
   lingerMs: 1_000,
   /** The idle time before TCP keep-alive probes begin. */
   tcpKeepAliveMs: 60_000,
@@ -45,7 +54,8 @@ export const limits = {
    */
   drainNoticeMs: 250,
   /**
-   * A connection idle for this long is closed. One used ten times a second gets `Connection: close` first.
+   * During a drain, a connection that is idle for this long is closed. One that is used ten times a second
+   * gets `Connection: close` before that.
    */
   drainQuietMs: 100,
   /** The port closes after an event-loop turn shorter than this, or after `closeTurnsMax` turns. */

@@ -85,7 +85,8 @@ export function outcomeOfError(error: unknown, step: StepDefinition, isIrreversi
   const failure = refusalFromError(error);
   if (failure) return { type: 'refused', failure, isConclusive: step.isRefusalConclusive };
 
-  // Any other step may have made calls before the one that was not sent, and is compensated.
+  // Other steps are compensated even if the failed call was never sent, because they may have made earlier
+  // calls.
   const delivery = deliveryFromError(error);
   const reach = delivery === 'unsent' && !isIrreversible ? undefined : delivery;
   return { type: 'failed', error: errorText(error), attemptsMax: step.attemptsMax, reach };

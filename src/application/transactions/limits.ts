@@ -33,7 +33,7 @@ export const limits = {
   stuckRetryMs: 30_000,
   /** The pause of a local step that got no connection, or no write lock. */
   busyPauseMs: 1_000,
-  /** The platform suggests this pause to clients for any lock or outage. A step may try again sooner. */
+  /** The Retry-After that the platform sends to clients for any lock or outage. A step may retry sooner. */
   generalRetryAfterMs: 1_000,
 
   /** How long a caller waits for an outcome or a lock when its request has no deadline. */

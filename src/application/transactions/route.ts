@@ -129,7 +129,10 @@ async function repeat(
   throw new HoldfastError('unauthenticated', 'Invalid auth. credentials.');
 }
 
-/** One user's key never refers to another user's transaction. */
+/**
+ * The idempotency key is scoped to the user, so that one user's key can never refer to another user's
+ * transaction.
+ */
 function keyOf(user: string | undefined, headers: FastifyRequest['headers']): string | undefined {
   const given = headers['idempotency-key'];
   return given ? JSON.stringify([user, given]) : undefined;

@@ -1,7 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { Migrations } from '../../storage/database/index.ts';
 
-/** Services may share a PostgreSQL database, whose names have at most 63 characters. */
+/**
+ * Returns the prefix of a service's tables. Services may share a PostgreSQL database, where identifiers have
+ * at most 63 characters.
+ */
 export function tablePrefix(service: string): string {
   const hash = (): string => createHash('sha256').update(service).digest('hex').slice(0, 8);
   const name = service.length <= 30 ? service : `${service.slice(0, 22)}_${hash()}`;

@@ -9,7 +9,10 @@ import type { StoredResult } from './values.ts';
 
 export { locksPath, transactionsPath };
 
-/** The gateway passes on nothing below the internal prefix, and each endpoint needs the cluster key. */
+/**
+ * The internal endpoints of transactions. The gateway never forwards paths under the internal prefix, and
+ * each endpoint needs the cluster key.
+ */
 export const paths = {
   participant: `${internalPrefix}participant/v1`,
   inquiry: `${internalPrefix}coordinator/v1/inquiry`,

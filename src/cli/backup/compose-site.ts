@@ -141,7 +141,8 @@ export class ComposeDataLocation implements ProjectDataLocation {
       const text = `The backup has data of ${unknown.join(', ')}, for which ${this.name} has no volume.`;
       throw new HoldfastError('failed_precondition', `${text} Use the compose.yaml that it was made with.`);
     }
-    // Every container waits for the secrets, so a stack without them has never run.
+    // A stack without secret files has never run and so has no data, because every container waits for the
+    // secrets before it starts.
     const hasData = (await this.#secretFiles()).length > 0;
     // Images are checked first, so that an unavailable one fails the restore before any data is deleted.
     const engines = [isPostgres, isRedis].flatMap((isKind) => this.#containers.find(isKind) ?? []);

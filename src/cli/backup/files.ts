@@ -34,7 +34,7 @@ export async function writeTree(folder: string, entries: AsyncIterable<ArchiveEn
   for (const each of folders) await syncFolder(each);
 }
 
-/** Makes the names in a folder durable. Windows cannot open a folder. */
+/** Syncs a folder, so that its entries are durable. Windows cannot open a folder to sync it. */
 export async function syncFolder(folder: string): Promise<void> {
   if (process.platform === 'win32') return;
   const handle = await open(folder);

@@ -4,7 +4,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 
 type Command = readonly [program: string, ...args: string[]];
 
-/** Commands that stop what writes, and commands that start it again. */
+/** The commands that stop the processes which write data, and the commands that start them again. */
 export interface PauseCommands {
   readonly folder: string;
   readonly stop: readonly Command[];
@@ -19,7 +19,7 @@ export interface PauseProcessArguments extends PauseCommands {
   readonly draft: string;
 }
 
-/** What the guard sends after the `stop` commands, and again after the `start` commands. */
+/** What the helper process sends after the `stop` commands, and again after the `start` commands. */
 export interface PauseProcessReport {
   readonly problem?: string | undefined;
 }

@@ -109,7 +109,8 @@ export function queryDatabase(
   environment: NodeJS.ProcessEnv,
 ): Promise<DatabaseReport> {
   if (spec.program?.command !== undefined) return Promise.resolve({ kind: 'none' });
-  // A program that does not use `runService` would start: it must not disturb a running instance.
+  // A program that does not use `runService` would start serving, so it gets a scratch folder to keep it from
+  // disturbing a running instance.
   const scratch = mkdtempSync(join(tmpdir(), 'holdfast-db-'));
   const env = {
     ...environment,

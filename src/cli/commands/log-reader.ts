@@ -48,7 +48,7 @@ export class LogReader {
     this.#position = start;
     const lines = this.#read();
     this.#lines.end();
-    // The first line may be torn when the file is longer than what was read.
+    // The first line may be incomplete if reading began in the middle of the file.
     return [...lines, ...this.#got.splice(0)].slice(start > 0 ? 1 : 0);
   }
 

@@ -65,7 +65,7 @@ function namesIn(logs: string): string[] {
   }
 }
 
-/** A name means an instance, or all instances of a service. */
+/** Whether `name` selects the instance: it is either the instance's name or its service's. */
 function means(name: string, instance: string): boolean {
   return (
     name === instance || (instance.startsWith(`${name}-`) && /^\d+$/.test(instance.slice(name.length + 1)))

@@ -99,7 +99,7 @@ function tasksOf(
       reportFolder: join(dataFolder, 'simulations'),
     };
   };
-  // The application's own services may call those of any system.
+  // The services of the config's own application may call the services of any system.
   const isApp = ({ services }: ResolvedSystem): boolean =>
     topology.processes.some(({ service, program }) => program && services.includes(service));
   const ofSystem = (system: ResolvedSystem): WorkerTask =>

@@ -25,7 +25,8 @@ export class ClientStats {
   }
 
   record({ client, startMs, error }: ClientOperation, nowMs: number): void {
-    // An operation that ends a client's stall still counts toward that stall.
+    // An operation after the end is still recorded if it ends a client's stall, so that the stall's full
+    // length is measured.
     if (startMs >= this.#endMs && error === undefined && !this.#waiting.has(client)) return;
     this.operations += 1;
     this.#slowestMs = Math.max(this.#slowestMs, nowMs - startMs);

@@ -105,8 +105,8 @@ export function runnableDrills(
 }
 
 /**
- * The names that `--cut` lists, of services or instances. Throws `invalid_argument` when they are not a part
- * of the one system to be partitioned.
+ * Parses the services or instances that `--cut` lists. Throws `invalid_argument` unless they are a part of
+ * the single system that is to be partitioned.
  */
 export function parseCutOption(
   text: string | undefined,

@@ -105,7 +105,8 @@ class RunningDrill {
     if (clients === undefined) return problems;
     this.#stats.end(performance.now());
     this.#phase('checking');
-    // No samples are sent in this phase, and `up` ends a drill that is silent for too long.
+    // A heartbeat is needed because no samples are sent in this phase, and `up` ends a drill that is silent
+    // for too long.
     const heartbeat = setInterval(() => this.#phase('checking'), limits.heartbeatPeriodMs);
     try {
       const judged = await this.#judge(clients);
@@ -144,7 +145,8 @@ class RunningDrill {
       ...context,
       record: (operation) => this.#stats.record(operation, performance.now()),
     });
-    // `stop` and `cleanUp` run only once, because the drill may be stopped while they are in progress.
+    // `stop` and `cleanUp` are each started only once, because stopping the drill may call them again while
+    // they are in progress.
     return {
       stop: once(() => clients.stop()),
       check: () => clients.check(),
@@ -236,7 +238,8 @@ class RunningDrill {
       system: system.name,
       startedAt: new Date(this.#startedAtMs).toISOString(),
       durationS: this.#atS,
-      // Without a successful operation the checks prove nothing. An unchecked guarantee may be violated.
+      // A drill passes only if some operation succeeded, because otherwise the checks prove nothing, and only
+      // if every guarantee was actually checked.
       ok: operations > errors && checks.every((check) => checkOutcomeOf(check).outcome === 'kept'),
       operations,
       errors,

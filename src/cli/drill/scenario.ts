@@ -126,7 +126,7 @@ async function violationOf(
   return [];
 }
 
-/** The drill's own requests use `fetch` too, and must not count. */
+/** Records the outcomes of `fetch` calls made by `work`, but not those of the drill's own requests. */
 async function withRecordedFetch(outcomes: Outcomes, work: () => Promise<void>): Promise<void> {
   const { fetch } = globalThis;
   const inWork = new AsyncLocalStorage<true>();

@@ -67,7 +67,7 @@ export function deployedEnvironment(
     ...{ PORT: port, HOLDFAST_ADVERTISE_HOST: advertised },
     ...(role === 'registry' && { HOLDFAST_REGISTRY: 'none' }),
   };
-  // The key goes to the deployment's own collector only.
+  // The cluster key is sent with telemetry only if that goes to the deployment's own collector.
   if (collector && role !== 'collector' && !env.OTEL_EXPORTER_OTLP_ENDPOINT) {
     env.OTEL_EXPORTER_OTLP_ENDPOINT = collector;
     for (const signal of key ? ['LOGS', 'TRACES', 'METRICS'] : []) {
@@ -86,7 +86,10 @@ function refusePlaintext(env: NodeJS.ProcessEnv): void {
   if (warning !== undefined) throw new HoldfastError('failed_precondition', warning);
 }
 
-/** A container's host name resolves nowhere else, and services recognise a gateway by its IP address. */
+/**
+ * Returns this container's IP address. Its host name does not resolve outside the container, and services
+ * recognise a gateway by IP address.
+ */
 function ownAddress(): string {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
   const outer = all.filter(({ internal, scopeid }) => !internal && !scopeid);

@@ -3,7 +3,10 @@ import { type Invocation, UsageError } from '../invocation.ts';
 import { shellQuote } from './program.ts';
 import type { WorkerTask } from './wire.ts';
 
-/** Turns the tasks into rollouts, if `--from` is given. The copy of the old release ends with the process. */
+/**
+ * Turns the tasks into rollouts if `--from` is given. The temporary copy of the old release is deleted when
+ * the process exits.
+ */
 export function withOlderRelease(
   { options, folder, err }: Invocation,
   tasks: readonly WorkerTask[],

@@ -1,5 +1,5 @@
-// Plays `docker compose` for drills. Containers are entries of containers.json in the working folder, a
-// one-off container is a plain process, and each command that changes something is added to commands.log.
+// A fake `docker compose` for drills. Containers are entries of containers.json in the working folder, a
+// one-off container is a plain process, and each command that changes something is appended to commands.log.
 
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';

@@ -3,11 +3,11 @@ import { createServer } from 'node:http';
 import type { ReportedState } from '../../operations/control/index.ts';
 
 /**
- * The smallest service that `up` can run, for the tests of the command line: it speaks the IPC protocol and
- * nothing of the platform. `MODE` makes it misbehave: crash, garish (it crashes with a terminal's control
- * characters), slow, chatty, stubborn (neither SIGTERM nor the loss of `up` ends it), deaf (only SIGTERM
- * does), parent (it leaves a child behind), late (a registry lists it a while after it is ready), unlisted
- * (none ever does).
+ * The smallest service that `up` can run, for the tests of the command line. It implements only the IPC
+ * protocol. `MODE` makes it misbehave: crash, garish (crashes and prints terminal control characters), slow,
+ * chatty, stubborn (survives both SIGTERM and the death of `up`), deaf (exits only on SIGTERM), parent
+ * (leaves a child process behind), late (is listed by a registry some time after it is ready), unlisted (is
+ * never listed).
  */
 const { HOST = '127.0.0.1', PORT = '0', MODE = '', HOLDFAST_INSTANCE = 'fixture' } = process.env;
 const port = Number(PORT);

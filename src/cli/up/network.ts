@@ -71,7 +71,10 @@ export function identityVariables({ topology, dataFolder }: UpOptions, name: str
   };
 }
 
-/** Makes this process reach the processes of an `up` with that `up`'s certificate, if it has one. */
+/**
+ * Makes this process use the certificate of a running `up`, if it has one, to connect to that `up`'s
+ * processes.
+ */
 export function useClusterCertificate(
   variables: Readonly<Variables> | undefined,
   processes: readonly Pick<ProcessSpec, 'role' | 'port'>[],

@@ -57,7 +57,7 @@ export async function serve(source: ProjectSource, options: ServeOptions = {}): 
     ...project,
     host,
     dataFolder: resolve(project.folder, options.dataFolder ?? '.holdfast'),
-    // The port and the address are those of the other server.
+    // The port and the address are cleared, because the embedding server does the listening.
     environment: { ...process.env, ...options.env, PORT: undefined, HOST: undefined },
   });
 

@@ -24,7 +24,7 @@ export interface Disk {
    * Removes a file or an empty folder; `exists`: the folder is not empty. A file that is open stays usable.
    */
   remove(path: string, done: Done<void>): void;
-  /** All names made, changed and removed in this folder before this call are durable once it completes. */
+  /** When this completes, every earlier creation, rename and removal of a file in this folder is durable. */
   syncDirectory(path: string, done: Done<void>): void;
   /**
    * Locks the file at `path`, creating it if needed; fails with `in-use` if any process holds the lock. The

@@ -33,7 +33,10 @@ export class Lane {
     return this.#held.length > 0 || this.#disturbance() !== undefined;
   }
 
-  /** While true, held actions do not proceed. An action that finds the lane empty is not held. */
+  /**
+   * While this is true, queued actions do not run. An action that arrives when the queue is empty is not held
+   * back.
+   */
   set stopped(stopped: boolean) {
     this.#stopped = stopped;
     this.review();

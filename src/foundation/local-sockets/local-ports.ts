@@ -26,7 +26,10 @@ export const localHostOf = (name: string): string => name + suffix;
 
 export const isLocalHost = (host: string): boolean => host.endsWith(suffix);
 
-/** Opens a port of every local host. Each caller gets a port of its own, which thereby identifies it. */
+/**
+ * Opens a port number on all in-process hosts. Each caller gets its own port number, so the port that is
+ * dialled identifies the caller.
+ */
 export function openLocalPort(accept: Accept): LocalPort {
   let port = firstPort;
   while (acceptors.has(port)) port += 1;

@@ -129,7 +129,8 @@ export class MemorySocket extends Duplex {
     clearTimeout(this.#idleTimer);
     this.#unread = [];
 
-    // A write of the peer that still waits can never complete.
+    // If the peer still has a blocked write, that write can never complete, so the peer gets a reset instead
+    // of a clean end.
     peer.#endWith(this.#unblockPeer === undefined ? 'end' : 'reset');
     done(error);
   }

@@ -1,4 +1,7 @@
-/** Who is at the two ends of a local connection. The process itself states it, so it needs no proof. */
+/**
+ * The identities at the two ends of an in-process connection. The process sets them itself, so they need no
+ * authentication.
+ */
 export interface LocalPeer {
   readonly caller: string;
   readonly service: string;

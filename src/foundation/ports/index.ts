@@ -12,7 +12,10 @@ export interface FreePortOptions {
 
 const triesMax = 1_000;
 
-/** A port stays free until its server starts, so it must not be returned twice. */
+/**
+ * The ports already returned. A port looks free until its server starts, so without this it could be returned
+ * twice.
+ */
 const returnedPorts = new Set<number>();
 
 /**

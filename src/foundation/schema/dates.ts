@@ -16,7 +16,8 @@ interface Issue extends StandardSchemaV1.Issue {
  */
 export async function validateJson<T>(schema: Schema<unknown, T>, json: unknown): Promise<Validated<T>> {
   const first = schema['~standard'].validate(json);
-  // Most schemas are synchronous and most values valid, and waiting would cost more than the validation.
+  // The fast path avoids `await`, which would cost more than the validation. Most schemas are synchronous,
+  // and most values are valid.
   if (!('then' in first) && first.issues === undefined) return first;
   const { result } = await validateWithDates(schema, json, first);
   return result.issues === undefined ? result : { problems: fieldProblemsOf(result.issues) };

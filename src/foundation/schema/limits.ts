@@ -5,10 +5,16 @@ export const limits = {
   textLengthMax: 300,
   /** Levels of nesting in a value. */
   depthMax: 1_000,
-  /** Levels that are copied without looking for a circular reference. */
+  /** The nesting depth up to which values are copied without a check for circular references. */
   plainDepthMax: 12,
-  /** Validations of one value to find its dates. A further one is needed for each stage of a pipe. */
+  /**
+   * The maximum number of times that one value is validated in order to find its dates. Each stage of a pipe
+   * needs one more.
+   */
   dateRoundsMax: 8,
-  /** Distinct fields that are each removed in turn, to see whether the schema reads them. */
+  /**
+   * The maximum number of distinct fields that are removed one at a time, to test whether the schema reads
+   * them.
+   */
   fieldTrialsMax: 100,
 } as const;

@@ -10,7 +10,10 @@ export interface NonJsonField {
 
 const nonJsonTypes = new Set(['bigint', 'set', 'map', 'symbol', 'nan', 'file', 'blob']);
 
-/** A getter in a recursive schema may create a new schema each time. */
+/**
+ * Bounds the walk of a schema, because a getter in a recursive schema may create a new schema on every
+ * access.
+ */
 const nodesMax = 2_000;
 
 /**

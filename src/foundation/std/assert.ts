@@ -1,5 +1,6 @@
 /**
- * Thrown for a bug in the program. It is never caught in order to continue: a service that meets one stops.
+ * Thrown for a bug in the program. It is never caught in order to continue: a service stops when one is
+ * thrown.
  */
 export class AssertionFailure extends Error {
   override readonly name = 'AssertionFailure';

@@ -8,9 +8,9 @@ export interface Core<Event, Effect> {
 }
 
 /**
- * Runs a core: returns the function that hands it an event. Effects run in the order the core gave them.
- * An effect that hands in a further event at once (re-entrance) is queued behind the effects still to run,
- * so a core never sees an event from the middle of its own step.
+ * Runs a core, and returns the function that sends it an event. Effects run in the order in which the core
+ * returned them. If an effect sends another event synchronously (re-entrance), that event is queued behind
+ * the remaining effects, so a core never receives an event in the middle of its own step.
  */
 export function drive<Event, Effect>(
   core: Core<Event, Effect>,
@@ -31,7 +31,8 @@ export function drive<Event, Effect>(
         next = waiting.shift();
       }
     } finally {
-      // After an exception, which is a bug, queued events must not run after some later event.
+      // An exception here is a bug. The queue is cleared, so that its events cannot run out of order after a
+      // later event.
       waiting.length = 0;
       busy = false;
     }

@@ -11,7 +11,7 @@ export function describeError(error: unknown): string {
   let current: unknown = error;
   for (let depth = 0; depth < causesMax && current !== undefined && current !== null; depth++) {
     const text = textOf(current);
-    // A message often ends with that of its cause.
+    // A cause's message is skipped if the previous message already contains it.
     if (text !== '' && parts.at(-1)?.includes(text) !== true) parts.push(text);
     current = isObject(current) ? current.cause : undefined;
   }
@@ -41,8 +41,8 @@ function textOf(thrown: unknown): string {
     const items = thrown.slice(0, causesMax).map((each) => (Array.isArray(each) ? '[...]' : textOf(each)));
     return items.join(', ');
   }
-  // A Response's URL is left out, because it may hold a token. Naming the global `Response` would load all of
-  // fetch.
+  // A Response's URL is left out, because it may hold a token. The type is detected by its tag, because
+  // referring to the global `Response` would load all of fetch.
   if (Reflect.get(thrown, Symbol.toStringTag) === 'Response') return `HTTP status ${thrown.status}`;
   // Some SDKs throw the body of a response, which may have the details under `error`.
   const { message, code } = isObject(thrown.error) && !('message' in thrown) ? thrown.error : thrown;

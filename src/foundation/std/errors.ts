@@ -25,7 +25,9 @@ export interface CodeMeaning {
   /** The number on the wire in `grpc-status`. */
   readonly grpc: number;
   readonly httpStatus: number;
-  /** Whether the same request may succeed when it is sent again, its effects aside. */
+  /**
+   * Whether the same request may succeed if it is sent again. This does not say whether resending it is safe.
+   */
   readonly retryable: boolean;
   /** Whether the request may have taken effect; the thrower narrows this when it knows better. */
   readonly mayHaveExecuted: boolean;
@@ -71,7 +73,10 @@ export function codeOfGrpcStatus(status: number): ErrorCode {
 
 export interface ErrorOptions {
   readonly cause?: unknown;
-  /** Narrows the code's default, for example when the connection was refused: nothing was sent. */
+  /**
+   * Overrides the code's default, for example with false when the connection was refused and so nothing was
+   * sent.
+   */
   readonly mayHaveExecuted?: boolean;
   readonly retryable?: boolean;
   /** True if the peer sent this error in a response; otherwise the transport failed. */
@@ -112,7 +117,7 @@ export class HoldfastError extends Error {
   }
 }
 
-/** @internal Another service has the instance's address, and did not execute the request. */
+/** @internal The instance's address now belongs to another service, which did not execute the request. */
 export class Misdirected extends HoldfastError {
   constructor(instance: string) {
     super('unavailable', `${instance} is gone: another service responds there.`, {

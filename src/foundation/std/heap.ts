@@ -1,7 +1,4 @@
-/**
- * A binary min-heap. `before` orders it; elements it calls equal come out in no promised order.
- * @internal
- */
+/** A binary min-heap, ordered by `before`. Equal elements come out in no particular order. @internal */
 export class Heap<T> {
   readonly #items: T[] = [];
   readonly #before: (left: T, right: T) => boolean;
@@ -55,7 +52,7 @@ export class Heap<T> {
     items[index] = item;
   }
 
-  /** Drops every item that `keep` calls false, in time linear in the size. */
+  /** Removes every item for which `keep` returns false, in linear time. */
   retain(keep: (item: T) => boolean): void {
     const items = this.#items;
     let kept = 0;

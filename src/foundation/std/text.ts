@@ -1,7 +1,10 @@
 export interface DecodedText {
   /** The text, without a byte order mark. */
   readonly text: string;
-  /** A legacy code page is a guess: the bytes do not say which one they are in. */
+  /**
+   * Whether the text was decoded with a legacy code page. That is a guess, because the bytes do not identify
+   * their code page.
+   */
   readonly isGuessed: boolean;
   readonly encoding: string;
 }
@@ -30,11 +33,12 @@ const implausible = [
   /[\0\x80-\x9f‚ƒ†‡ˆ‰˜¤¦¨¯¸]/,
   /\p{L}[„”¡¢£¥§¹³¼½¾±¶¿]\p{L}|\p{Ll}[ŽŠŒŸ]/u,
   /[À-ÿ]{4}|(?<!\p{L})[À-ÿ]{3}/u,
-  // UTF-8 in a file that also has other bytes.
+  // Matches UTF-8 sequences that were misread as a Western code page, because the file also contains bytes
+  // that are not UTF-8.
   /[ÂÃ][\xa0-\xbf–œŸ„]|â€|ï»¿/,
 ];
 
-/** Without a byte order mark, UTF-16 shows in the zero half of an ASCII first character. */
+/** Detects UTF-16 by its byte order mark, or else by the zero byte of an ASCII first character. */
 function utf16Of([first, second]: Uint8Array): string | undefined {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';

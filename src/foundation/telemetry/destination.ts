@@ -21,7 +21,10 @@ export function callbackDestination(write: (line: string) => void): LogDestinati
 /** The destinations with lines to write. */
 const open = new Set<FileDestination>();
 
-/** Set once the process exits, when nothing runs in the background any more. Writes wait until then. */
+/**
+ * Set when the process is exiting, after which nothing runs in the background. Synchronous writes may block
+ * until this time.
+ */
 let exitDeadlineMs: number | undefined;
 
 function flushAll(): void {
@@ -78,7 +81,7 @@ export class FileDestination implements LogDestination {
   #pause: NodeJS.Timeout | undefined;
   #second = { startMs: 0, writes: 0 };
   #dropped = 0;
-  /** The dropped lines that a notice in flight reports. */
+  /** The number of dropped lines that the notice now being written reports. */
   #reported = 0;
   #isReporting = false;
   #gone = false;
@@ -117,8 +120,9 @@ export class FileDestination implements LogDestination {
   flushSync(): void {
     let rest = Buffer.from(this.#waiting);
     this.#waiting = '';
-    // The result of a write in flight cannot be known here: it may land after what follows, and a full pipe
-    // takes only part of it. Bytes that are known to be refused must be written here.
+    // During exit, the result of a write in flight cannot be known: it may land after the later lines, and a
+    // full pipe accepts only part of it. So only bytes that are known to have been refused are written again
+    // here.
     if (this.#retry !== undefined && this.#sending !== undefined) {
       clearTimeout(this.#retry);
       this.#retry = undefined;
@@ -157,7 +161,8 @@ export class FileDestination implements LogDestination {
       return;
     }
     this.#sending = undefined;
-    // Drops are reported only after a success, or the notice itself would be lost, again and again.
+    // Dropped lines are reported only after a successful write. Otherwise the notice itself would be lost
+    // repeatedly.
     if (error === null) {
       this.#reported = 0;
       this.#reportDropped();

@@ -16,7 +16,10 @@ export interface TelemetryEnvironment {
   /** The export settings, or undefined if nothing is exported. */
   readonly exporting: ExportSettings | undefined;
   readonly sampling: SamplerSettings;
-  /** What was wrong and is left out, one sentence each: telemetry never keeps a service from starting. */
+  /**
+   * One sentence for each invalid setting. Such settings are ignored, because telemetry never keeps a service
+   * from starting.
+   */
   readonly problems: readonly string[];
 }
 

@@ -32,7 +32,10 @@ export const limits = {
   sampledPerSMax: 100,
   /** A request this slow is kept regardless of head sampling. */
   slowMs: 500,
-  /** Failed, retried and slow requests kept per second. If all fail, a sample is enough. */
+  /**
+   * The maximum number of failed, retried and slow requests that are traced per second. If all requests fail,
+   * a sample is enough.
+   */
   remarkablePerSMax: 100,
   /** Calls that one request remembers for its trace. */
   callsPerRequestMax: 100,
@@ -52,7 +55,10 @@ export const limits = {
   exportDelayMs: 1_000,
   /** The timeout of an export request, and the longest backoff before a retry. */
   exportTimeoutMs: 5_000,
-  /** Shorter than the idle timeout of common servers, so that the exporter closes first. */
+  /**
+   * The idle timeout of an export connection. It is shorter than that of common servers, so that the exporter
+   * closes first.
+   */
   connectionIdleMs,
   exportBackoffMaxMs: 30_000,
   /** Bytes of a backend's response that are read, and characters of it that are logged. */
@@ -60,7 +66,10 @@ export const limits = {
   responseCharsLoggedMax: 300,
   /** The minimum interval between warnings about the export of one signal. */
   exportWarningEveryMs: 60_000,
-  /** Retryable failures in a row before the first warning: a collector that restarts is not worth one. */
+  /**
+   * The number of consecutive retryable failures that are tolerated before the first warning, so that a
+   * collector's restart causes none.
+   */
   exportFailuresQuietMax: 2,
   /** The interval between metric exports. */
   metricsEveryMs: 10_000,

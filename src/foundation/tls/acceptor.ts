@@ -33,7 +33,7 @@ export class TlsAcceptor {
     this.#server = nodeTls().createServer({
       ...this.#contextOptions(),
       requestCert: options.files.paths.ca !== undefined,
-      // Checked in #onSecure, which can still name the certificate.
+      // The certificate is verified in `#onSecure` instead, where the error message can still identify it.
       rejectUnauthorized: false,
       handshakeTimeout: limits.handshakeTimeoutMs,
       // HTTP/2 serves gRPC only, so a client that offers both gets HTTP/1.1.

@@ -10,7 +10,10 @@ export const clusterServerName = 'cluster.holdfast.internal';
 /** Mutual TLS between the members of a cluster; see docs/decisions/0029-tls.md. */
 export interface ClusterTls {
   readonly files: CertificateFiles;
-  /** A DNS name that every peer's certificate must have, where the CA also signs for others. */
+  /**
+   * A DNS name that every peer's certificate must have. Use it if the CA also signs certificates outside the
+   * cluster.
+   */
   readonly name: string | undefined;
   /** Under service identity, the service that this process's certificate names. Every peer must have one. */
   readonly identity: string | undefined;

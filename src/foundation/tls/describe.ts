@@ -1,6 +1,9 @@
 import type { X509Certificate } from 'node:crypto';
 
-/** Identifies a certificate in an error message. A peer chooses the names, so they are cut and quoted. */
+/**
+ * Identifies a certificate in an error message. The names come from the peer, so they are truncated and
+ * quoted.
+ */
 export function describeCertificate({ subject, issuer, serialNumber, validTo }: X509Certificate): string {
   const name = (text = ''): string => JSON.stringify(text.replaceAll('\n', ', ').slice(0, 120));
   const serial = serialNumber.slice(0, 40);

@@ -10,8 +10,9 @@ const versions = new Map<string, string>();
 export const isHoldfastModule = (url: string): boolean => url.startsWith(ownCode);
 
 /**
- * pnpm installs a package once for each set of its peers, so the packages of a workspace can reach different
- * copies of Holdfast. Returns the running copy's entry point, if `url` is in another of this version.
+ * pnpm installs a package once for each set of its peers, so the packages of a workspace can resolve to
+ * different copies of Holdfast. If `url` is in another copy of the same version, this returns the running
+ * copy's entry point.
  */
 export function resolveToRunningCopy(specifier: string, url: string): string | undefined {
   if (!/^holdfast(\/|$)/.test(specifier) || isHoldfastModule(url)) return undefined;

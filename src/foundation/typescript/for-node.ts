@@ -3,10 +3,11 @@ import { isAbsolute } from 'node:path';
 import { resolveThroughHooks } from './hook-chain.ts';
 import type { ModuleShape } from './shape.ts';
 
-// Node and `tsc` disagree on unused imports, class fields and `paths`. A program that Node can run by itself
-// must behave the same with the loader, so a file follows `tsc` only if it shows that it was written for it.
+// Node and `tsc` treat unused imports, class fields and `paths` differently. A program that Node can run by
+// itself must behave the same with the loader, so a file gets `tsc`'s semantics only if it was evidently
+// written for `tsc`.
 
-/** Declarations, and TypeScript in an installed package. */
+/** Matches the files that Node does not run: declaration files, and TypeScript in an installed package. */
 const notRunByNode = /\.d\.[cm]?ts$|[\\/]node_modules[\\/].*\.[cm]?tsx?$/;
 
 const searchedFiles = new Set<string>();

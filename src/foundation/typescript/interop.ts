@@ -50,8 +50,9 @@ const wantedBy = (binding: ImportBinding): Wanted[] =>
   binding.members?.map((imported) => ({ imported, use: 'member' })) ?? [binding];
 
 /**
- * Node finds the names that a CommonJS module exports by reading its text, and misses those of lodash and
- * many others. Returns the URL of a module that looks the wanted names up at run time, if they need that.
+ * Node finds a CommonJS module's export names by scanning its source, and misses those of lodash and many
+ * others. If the imported names need it, this returns the URL of a facade module that looks them up at run
+ * time.
  */
 export function commonJsFacadeUrl(
   { url, format }: { readonly url: string; readonly format?: string | null | undefined },

@@ -5,7 +5,10 @@ import { aliasTargets } from './tsconfig.ts';
 
 const extensions = ['.ts', '.tsx', '.js', '.jsx', '.json'];
 
-/** An import names the file that `tsc` would write. These are the sources that it could come from. */
+/**
+ * An import names the output file that `tsc` would emit. This maps each output extension to its possible
+ * source extensions.
+ */
 const sourceExtensions: Readonly<Record<string, readonly string[]>> = {
   '.js': ['.ts', '.tsx', '.jsx'],
   '.jsx': ['.tsx'],

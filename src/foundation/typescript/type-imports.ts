@@ -5,8 +5,9 @@ import { resolveThroughHooks } from './hook-chain.ts';
 import { findFile, isSource } from './resolve.ts';
 import type { ImportBinding, SourceRange } from './shape.ts';
 
-// `import { Order }` does not say whether Order is a type, and Node refuses to link a name that is one. A
-// transformer sees one file at a time, so it cannot tell for a name that the file only passes on.
+// `import { Order }` does not say whether Order is a type, and Node refuses to link an import of a type. A
+// transformer sees one file at a time, so it cannot tell whether a name that the file only re-exports is a
+// type.
 
 type Kind = 'value' | 'type' | 'absent';
 
@@ -64,7 +65,10 @@ function isType({ use, imported }: ImportBinding, specifier: string, file: strin
   return kindOf(imported, specifier, file, new Set()) === 'type';
 }
 
-/** Follows a name through the project's modules. Whatever comes from JavaScript counts as a value. */
+/**
+ * Follows a name through the project's modules to find whether it is a type or a value. Anything from a
+ * JavaScript file counts as a value.
+ */
 function kindOf(name: string, specifier: string, parent: string, visited: Set<string>): Kind {
   const file = targetOf(specifier, parent);
   if (file === undefined || !isSource(file)) return 'value';
@@ -89,7 +93,7 @@ function kindOf(name: string, specifier: string, parent: string, visited: Set<st
   }
   if (name === 'default') return declaresType || /\bexport\s+default\b/.test(source) ? 'type' : 'absent';
 
-  // A type of this module does not hide a value of the same name that `export *` passes on.
+  // A type in this module does not shadow a value of the same name that `export *` re-exports.
   const kinds = shape.exportsAllOf.map((each) => kindOf(name, each, file, visited));
   if (kinds.includes('value')) return 'value';
   const hasType = declaresType || kinds.includes('type') || /\bexport\s+type\s*\*/.test(source);

@@ -44,7 +44,10 @@ export function isForAnotherService(
 /** @internal Whether a response with this status must repeat the header. */
 export const mustEchoAddressee = (status: number): boolean => status === 404 || status === 405;
 
-/** @internal The outcome of an attempt that has reached another program; otherwise undefined. */
+/**
+ * @internal Returns the failure for an attempt that reached a different program than its addressee, or
+ * undefined if it did not.
+ */
 export function misdirectionError(
   instance: Instance,
   status: number,

@@ -61,8 +61,8 @@ function bodyOf(
         controller.byobRequest?.respond(0);
       } catch (error) {
         source.destroy();
-        // Referring to `request` also prevents its garbage collection, after which its signal would stop
-        // following the caller's.
+        // Referring to `request` here also keeps it from being garbage-collected, which would disconnect its
+        // signal from the caller's.
         throw request.signal.aborted ? request.signal.reason : error;
       }
     },

@@ -104,8 +104,8 @@ function redirectTarget({ headers, instance }: RawFetchResponse, from: URL): URL
   if (typeof headers.location !== 'string') return undefined;
   // Location is decoded again as UTF-8, which servers write, because header values are read as Latin-1.
   const to = URL.parse(Buffer.from(headers.location, 'latin1').toString(), from.href);
-  // The instance's own origin is accepted too, because a service that builds the URL from its Host header
-  // names that.
+  // The instance's own origin also counts as the service, because a service that builds redirect URLs from
+  // its Host header uses that origin.
   const isOwn =
     to?.origin === from.origin ||
     to?.origin === URL.parse(`${instance.isHttps ? 'https' : 'http'}://${authorityOf(instance)}`)?.origin;

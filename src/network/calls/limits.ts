@@ -16,7 +16,10 @@ export const limits = {
   attemptTimeoutFactor: 3,
   attemptTimeoutMinMs: 100,
   attemptShareMax: 0.5,
-  /** A hedged call goes to a second instance after the service's p95; if unknown, after this share. */
+  /**
+   * A hedged call goes to a second instance after the service's p95, but no sooner than this. If the p95 is
+   * unknown, the delay is `hedgeShare` of the remaining time.
+   */
   hedgeAfterMinMs: 10,
   hedgeShare: 0.25,
   /** The samples needed before a latency quantile is used. */
@@ -28,7 +31,10 @@ export const limits = {
   /** Retries that one upstream earns per call and per second. A provably unsent request costs none. */
   retryBudgetShare: 0.2,
   retryBudgetPerS: 10,
-  /** The budget's cap is this plus what the calls of the last one or two periods earned. */
+  /**
+   * The retry budget is capped at this constant plus the tokens that calls earned in the current and the
+   * previous period.
+   */
   retryBudgetSavedMin: 50,
   retryBudgetPeriodMs: 1_000,
   /**
@@ -39,7 +45,9 @@ export const limits = {
   backoffMaxMs: 200,
   /** Calls that wait while a service is looked up for the first time. */
   callsWaitingMax: 1_000,
-  /** How long a measured latency weighs on the choice of an instance (time constant of its decay). */
+  /**
+   * The time constant with which a measured latency decays, and so stops affecting the choice of an instance.
+   */
   latencyDecayMs: 10_000,
   /** Latencies below this count as equal, so that a tenth of a millisecond does not decide every choice. */
   latencyToldApartMs: 5,
@@ -52,7 +60,8 @@ export const limits = {
   failurePenaltyMs: 1_000,
   penaltyDecayMs: 1_000,
   /**
-   * For least-in-flight, which ignores latency: the share of weight that a failure costs, and for how long.
+   * For least-in-flight balancing, which ignores latency: the fraction of its weight that an instance loses
+   * after a failure, and for how long.
    */
   penaltyAppetite: 0.9,
   penaltyFeltMs: 5_000,
@@ -160,9 +169,12 @@ export const limits = {
   connectTimeoutMs: 500,
   /** Maximum services that one process calls. Their names come from its code, not from its callers. */
   upstreamsMax: 1_000,
-  /** A response body that is buffered or decompressed, unless the call sets `responseBytesMax`. */
+  /**
+   * The maximum size of a response body that is buffered or decompressed, unless the call sets
+   * `responseBytesMax`.
+   */
   answerBytesMax: 16 * 1024 * 1024,
-  /** All headers of a response: twice what the gateway passes. */
+  /** The maximum size of a response's headers. It is twice the size that the gateway forwards. */
   responseHeaderBytesMax: 64 * 1024,
   /** Content codings applied to one body. Each one costs a decoder and its window. */
   contentCodingsMax: 5,
@@ -174,7 +186,10 @@ export const limits = {
   eventStreamSilenceMs: 300_000,
   /** Unread messages of a streamed response before backpressure applies. */
   messagesUnreadMax: 16,
-  /** Replaced attempts that an instance remembers: several times the requests that it has in flight. */
+  /**
+   * How many replaced attempts an instance remembers. This is several times the number of requests that it
+   * has in flight.
+   */
   replacedAttemptsMax: 10_000,
   /** How long the notice of a replaced attempt may hold a connection to an instance that hangs. */
   replacedNoticeTimeoutMs: 2_000,

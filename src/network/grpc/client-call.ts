@@ -199,7 +199,8 @@ export class StreamedCall implements ClientCall {
   }
 
   /**
-   * Node ends a request before it resets it, which would make the peer treat a partial request as complete.
+   * Node normally ends a request stream before resetting it, and the peer would then treat a partial request
+   * as complete. This suppresses that end.
    */
   #neverEnd(): void {
     this.#stream._final = (done) => done();

@@ -128,7 +128,7 @@ export class GrpcConnection implements CallConnection {
     if (isBusy || this.bytesHeard !== bytesHeardBefore) return;
     const silent = new Error(`it said nothing for ${limits.pingTimeoutMs} ms`);
     this.#timer = setTimeout(() => {
-      // Input that arrived while this process was paused is read first.
+      // The check is deferred, so that input which arrived while this process was paused is read first.
       setImmediate(() => {
         this.#stopTimer();
         if (this.bytesHeard === bytesHeardBefore) this.#giveUp(silent);

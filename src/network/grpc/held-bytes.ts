@@ -4,7 +4,10 @@ import { limits } from './limits.ts';
 export class BufferedBytesCounter {
   #bytes = 0;
 
-  /** Changes a call's share from `from` to `to` bytes. Returns false if the total exceeds the limit. */
+  /**
+   * Changes the bytes counted for one call from `from` to `to`. Returns false if that is an increase and the
+   * total exceeds the limit.
+   */
   change(from: number, to: number): boolean {
     this.#bytes += to - from;
     return to <= from || this.#bytes <= limits.heldBytesMax;

@@ -178,7 +178,8 @@ export class ServerCall implements GrpcCall {
     if (this.#ended) return;
     this.#end(Number(fields['grpc-status']));
     const { stream } = this;
-    // A stream that the caller reset is closed at once, but destroyed only after its data has been read.
+    // `closed` is checked because a stream that the caller has reset is closed at once, but is destroyed only
+    // after its data has been read.
     if (stream.closed) return;
     if (stream.headersSent) {
       stream.once('wantTrailers', () => this.#sendTrailers(fields));

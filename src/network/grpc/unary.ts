@@ -30,8 +30,8 @@ export function readSingleMessage(call: ServerCall, take: (message: Buffer) => v
   stream.on('end', () => {
     if (call.ended || stream.aborted) return;
     call.received();
-    // The bytes added by decompression count as held until the call ends, because they cost the sender
-    // nothing.
+    // The bytes added by decompression count towards the call's memory until it ends, because they cost the
+    // sender no bandwidth.
     call.holds(Math.max(0, (message?.length ?? 0) - wireBytes));
     if (message !== undefined && reader.unfinishedBytes === 0) take(message);
     else call.fail(new HoldfastError('invalid_argument', 'The call ended in the middle of its message.'));

@@ -3,9 +3,8 @@ import { type Compression, compress, decompress } from './compression.ts';
 import { limits } from './limits.ts';
 
 /**
- * gRPC over HTTP/2 as its specification has it (github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md):
- * length-prefixed messages, timeouts, status in trailers.
- * @internal
+ * The gRPC over HTTP/2 wire format (github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md): length-prefixed
+ * messages, timeouts, and the status in trailers. @internal
  */
 export const contentType = 'application/grpc+proto';
 
@@ -123,7 +122,10 @@ export function formatTimeout(remainingMs: number): string {
   return wholeMs < 100_000_000 ? `${wholeMs}m` : `${Math.floor(wholeMs / 1_000)}S`;
 }
 
-/** Percent-encodes what is not printable ASCII, and `%`. Cut after a whole character when too long. */
+/**
+ * Percent-encodes `%` and everything that is not printable ASCII. A message that is too long is truncated at
+ * a character boundary.
+ */
 export function encodeStatusMessage(message: string): string {
   const wellFormed = message.toWellFormed();
   const encoded = percentEncode(wellFormed);

@@ -13,9 +13,9 @@ import type { FieldNames } from './field-names.ts';
 import type { Http1Limits } from './limits.ts';
 import { badRequestProblem, type ParseProblem } from './problem.ts';
 
-/** `take` needs more bytes. */
+/** The result of `take` when it needs more bytes. */
 export const incomplete = -1;
-/** `take` has found a `problem`. */
+/** The result of `take` when the input is invalid. `problem` then says why. */
 export const refused = -2;
 
 /** The element that the parser expects next. */
@@ -131,7 +131,7 @@ export class HeadReader {
     return undefined;
   }
 
-  /** The lines of all headers whose code is not marked in `dropped`, each with its end. */
+  /** Returns the header lines, with their line endings, except those whose code is marked in `dropped`. */
   linesWithout(dropped: Uint8Array): string {
     let kept = '';
     let from = this.#offsets[0] as number;
@@ -184,7 +184,8 @@ export class HeadReader {
     let next = this.#phase;
     let place = this.fieldCount * stride;
     let at = from;
-    // The phases are in wire order, so a complete head passes through them without dispatching.
+    // The phases are in wire order, so a complete head falls through them in sequence, without a dispatch on
+    // the phase.
     while (at < stop) {
       if (next === phase.line) {
         at = skip(bytes, at, stop, this.#lineClass);

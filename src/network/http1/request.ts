@@ -15,7 +15,9 @@ import type { Http1Limits } from './limits.ts';
 import { badRequestProblem, type ParseProblem } from './problem.ts';
 import { methodLengthOf, readNonOriginTarget } from './request-line.ts';
 
-/** Reads one request head after another from a connection, and where each body ends (RFC 9112, 6.3). */
+/**
+ * Parses the successive request heads of a connection, and determines where each body ends (RFC 9112, 6.3).
+ */
 export class RequestReader {
   readonly head: HeadReader;
   method = '';
@@ -111,7 +113,8 @@ export class RequestReader {
     }
 
     if (this.host === undefined && !this.isHttp10) return badRequestProblem('Host is missing.');
-    // Two parsers might each trust a different header: request smuggling (RFC 9112, 6.1 and 11.2).
+    // A request with both Transfer-Encoding and Content-Length is rejected, because two parsers might each
+    // trust a different one, which allows request smuggling (RFC 9112, 6.1 and 11.2).
     if (hasCoding && length !== undefined) {
       return badRequestProblem('There is both a Content-Length and a Transfer-Encoding.');
     }

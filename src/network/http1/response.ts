@@ -16,7 +16,8 @@ import { badRequestProblem, type ParseProblem } from './problem.ts';
 const statusLine = /^HTTP\/1\.([01]) ([1-9]\d\d)(?: |$)/;
 
 /**
- * Reads one response head after another, as strictly as requests, and where each body ends (RFC 9112, 6.3).
+ * Parses successive response heads, as strictly as requests, and determines where each body ends (RFC 9112,
+ * 6.3).
  */
 export class ResponseReader {
   readonly head: HeadReader;

@@ -68,7 +68,10 @@ export class Gateways {
     listener(this.#addresses);
   }
 
-  /** Finds the key of a signed identity. A gateway forwards requests slightly before it is listed. */
+  /**
+   * Finds the key of a signed identity. The key may not be known yet, because a gateway starts forwarding
+   * requests slightly before it is listed.
+   */
   readonly keyOf: JWTVerifyGetKey = async (header, token) => {
     for (let attempt = 1; ; attempt++) {
       try {
@@ -94,7 +97,10 @@ export class Gateways {
     throw new HoldfastError('unavailable', text, { mayHaveExecuted: false });
   }
 
-  /** Makes one gateway refuse the user's tokens issued until then. Rejects if it cannot be reached. */
+  /**
+   * Makes one gateway refuse the user's tokens issued up to `untilMs`. Rejects if the gateway cannot be
+   * reached.
+   */
   async revoke(address: string, user: string | number, untilMs: number): Promise<void> {
     const { clusterKey } = this.#context.env;
     const headers = keyHeaders(clusterKey);

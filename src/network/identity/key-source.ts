@@ -43,7 +43,7 @@ export class KeySource {
     }
     // Requests that arrive together all wait for the one fetch.
     await this.#fetching;
-    // Without the issuer's current keys, it is unknown whether the token is bad.
+    // If the issuer's current keys could not be fetched, the token cannot be judged invalid.
     if (this.#find === undefined || this.#failure !== undefined) throw this.#failure;
     return this.#find(header, token);
   };

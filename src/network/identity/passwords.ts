@@ -10,7 +10,7 @@ export interface Argon2Cost {
   readonly parallelism: number;
 }
 
-/** One password was hashed at this cost, which is the work that a timing attack could observe. */
+/** Reports that a password was hashed, and at what cost. That cost is what a timing attack could observe. */
 export interface HashingEvent {
   readonly type: 'hashed';
   readonly cost: Argon2Cost;
@@ -30,7 +30,10 @@ export class Passwords {
   readonly #cost: Argon2Cost;
   readonly #random: Random;
   readonly #observe: Observe<HashingEvent>;
-  /** Checked for unknown users, so that they take as long as known ones. No password matches it. */
+  /**
+   * A dummy hash that is verified for unknown users, so that they take as long as known ones. No password
+   * matches it.
+   */
   readonly #decoy: Hashed;
   #pending = 0;
 

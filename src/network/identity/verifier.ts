@@ -128,7 +128,7 @@ export class TokenVerifier {
   /** Revokes all of the user's tokens issued until now, or until the given time. */
   revoke(user: string, untilMs: number = this.#options.clock.wallMs()): void {
     const latestMs = Math.max(untilMs, this.#revoked.get(user) ?? 0);
-    // Deleting moves the user to the end of the eviction order.
+    // Delete the entry before setting it again, which moves the user to the end of the eviction order.
     this.#revoked.delete(user);
     this.#revoked.set(user, latestMs);
     dropFirst(this.#revoked, limits.revocationsKept);

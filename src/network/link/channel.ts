@@ -169,7 +169,7 @@ export class FrameChannel implements ConnectionHandlers {
   destroy(): void {
     if (this.#state === 'gone') return;
     this.#leave();
-    // A close that an injected fault held back takes effect now.
+    // If the connection has already closed and an injected fault delayed that event, report it now.
     if (this.#connectionClosed) this.#onGone(this);
     else must(this.#connection, 'a connection to destroy').destroy();
   }

@@ -6,9 +6,9 @@ export interface FrameSink {
 }
 
 /**
- * Cuts what arrives into frames. A payload that lies in one chunk is a view of it; only one that spans
- * chunks is copied, once, into an array of its length. Invariant: after a problem or `stop` nothing more is
- * delivered.
+ * Splits incoming bytes into frames. A payload within one chunk is a view of that chunk, and one that spans
+ * chunks is copied once into an array of its own. Invariant: nothing is delivered after invalid input or
+ * `stop`.
  */
 export class FrameReader {
   /** The payload limit. It is small until the peer is authenticated. */

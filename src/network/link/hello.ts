@@ -31,10 +31,9 @@ export function isValidSessionId(text: string): boolean {
 }
 
 /**
- *     min u16 | max u16 | keyed u8 | nonce 32 | window u32 | address u8 + text | session u8 + text
- *     | payload u16 + bytes
- *
- * What a later version appends is ignored by an earlier one, though the proof covers it.
+ * The layout is: min u16 | max u16 | keyed u8 | nonce 32 | window u32 | address u8 + text | session u8 + text
+ * | payload u16 + bytes. An earlier version ignores fields that a later one appends, although the HMAC proof
+ * covers them.
  */
 export function encodeHello(hello: HelloMessage): Uint8Array {
   const address = encoder.encode(hello.address);

@@ -61,7 +61,9 @@ export const limits = {
   /** Open streams, opened by this side and by the peer. */
   streamsMax: 256,
   streamsServedMax: 256,
-  /** What a stream's writer may send before its reader has consumed any. */
+  /**
+   * The flow-control window: the bytes that a stream's writer may send before its reader has consumed any.
+   */
   streamWindowBytes: 256 * 1024,
   /** The size of one stream frame. A message waits behind at most this much of each stream. */
   streamFrameBytesMax: 64 * 1024,

@@ -2,9 +2,9 @@ import type { ConnectionHandlers } from '../../foundation/host/index.ts';
 import type { PeerIdentity } from './core/handshake-events.ts';
 
 /**
- * The connection to one other process of the cluster, across reconnects. Callbacks are never re-entrant. A
- * payload handed out is the receiver's to keep; it may share memory with its neighbours in a received chunk,
- * so what is kept for long should be copied.
+ * The connection to one other process of the cluster, across reconnects. Callbacks are never re-entrant. The
+ * receiver may keep a delivered payload, but should copy one that it keeps for long, because it may share
+ * memory with other payloads of the same chunk.
  */
 export interface Link {
   /** The peer's `host:port`, which is also its identity. */

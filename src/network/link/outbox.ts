@@ -1,6 +1,9 @@
 import { headerBytes, writeHeader } from './wire.ts';
 
-/** A quiet link uses one small buffer. A link that fills it faster than it is flushed gets large ones. */
+/**
+ * The buffer sizes. An idle link uses one small buffer, and a link that fills it faster than it is flushed
+ * gets large ones.
+ */
 const pieceBytes = 16 * 1024;
 const busyPieceBytes = 64 * 1024;
 /** Copying a longer payload costs more than a separate write, mostly for the allocation. */

@@ -2,8 +2,8 @@ import type { Clock, Timer } from '../../foundation/host/index.ts';
 import type { LinkLimits } from './limits.ts';
 
 /**
- * A timeout for waiting on a peer. If it fires much too late, this process was paused and the peer is not to
- * blame, so pending input is read first.
+ * A timeout for waiting on a peer. If it fires much too late, the cause is a pause of this process, not the
+ * peer, so pending input is read before the timeout is reported.
  */
 export function pauseTolerantTimer(
   clock: Clock,

@@ -36,8 +36,8 @@ export interface PendingConnectionOptions {
 }
 
 /**
- * A connection until its handshake is over. Invariant: of `settled`, `refused` and `failed` exactly one is
- * called, once, unless it is given up.
+ * A connection whose handshake is in progress. Invariant: exactly one of `settled`, `refused` and `failed` is
+ * called, once, unless `giveUp` is called first.
  */
 export class PendingConnection implements FrameChannelListener {
   channel: FrameChannel | undefined;

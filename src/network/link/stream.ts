@@ -41,7 +41,7 @@ export class OpenStream implements LinkStream {
     this.flow = flow;
   }
 
-  /** Everything that was written is sent, and the end is next. */
+  /** Whether all written data has been sent, so that only the end of the stream remains to be sent. */
   get endsNow(): boolean {
     return this.#endedHere && !this.#endSent && this.flow.waitingBytes === 0;
   }

@@ -32,7 +32,7 @@ export const limits = {
    */
   massExpiryRecoverMs: 4_000,
   instancesMax: 10_000,
-  /** One instance as JSON. Legal metadata fits in full, if it is plain text. */
+  /** The maximum size of one instance as JSON. The largest valid metadata fits, if it is plain text. */
   instanceBytesMax: 12 * 1024,
   /** All listed instances as JSON. Beyond that none is added, so that any client can read a snapshot. */
   listBytesMax: 8 * 1024 * 1024,
@@ -96,7 +96,7 @@ export const limits = {
   requestTimeoutMs: 1_000,
   /** Timeout of deregistration during a drain, including retries. */
   withdrawMs: 1_000,
-  /** Backoff base x 2^n up to the cap; the upper half of it is random. */
+  /** The backoff doubles from the minimum up to the maximum, with jitter in its upper half. */
   backoffMinMs: 100,
   backoffMaxMs: 2_000,
   /** Delay after a response that a quick retry will not change: key refused, superseded, rejected. */

@@ -6,9 +6,8 @@ import type { Registered } from './instance.ts';
 import type { Change, Position, WatchFrame } from './watch-frame.ts';
 
 /**
- * Where a registry keeps its leases: the port behind its routes. Each `done` is called once, within a
- * bounded time.
- * @internal
+ * The storage interface behind a registry's routes, which holds its leases. Each `done` is called once,
+ * within a bounded time. @internal
  */
 export interface RegistryStore {
   put(request: PutRequest, done: (outcome: PutOutcome) => void): void;

@@ -52,8 +52,9 @@ export async function registeredProcesses(place: ClusterAddresses): Promise<Proc
 }
 
 /**
- * The console's token. It is the same at every start, and reveals nothing of the key. Every service has the
- * cluster key, so a process with the operator's certificate derives it from that certificate's key instead.
+ * Derives the console's token, which is the same at every start and reveals nothing about the key. Every
+ * service has the cluster key, so a process that has the operator's certificate derives the token from that
+ * certificate's key instead.
  */
 export function consoleTokenOf(clusterKey: string): string {
   const own = clusterTls()?.files.current;

@@ -41,7 +41,7 @@ export interface ProcessRow {
 export const isRunning = ({ pid, host, state }: ProcessRow): boolean =>
   pid !== null || (host !== undefined && state !== 'stopped');
 
-/** `http://127.0.0.1:8080` */
+/** Returns a process's base URL, such as `http://127.0.0.1:8080`. */
 export const processUrlOf = ({ host = '127.0.0.1', port }: Pick<ProcessRow, 'host' | 'port'>): string =>
   `http://${authorityOf({ host, port })}`;
 
@@ -64,7 +64,7 @@ export interface ProcessEvent {
   /** Milliseconds since the Unix epoch. */
   readonly atMs: number;
   readonly kind: 'action' | 'died';
-  /** `kill echo-a-1` */
+  /** A description of the event, such as `kill echo-a-1`. */
   readonly text: string;
 }
 

@@ -1,5 +1,5 @@
 export const deploymentDefaults = {
-  /** The port of a service that takes a free one under `holdfast up`. */
+  /** The port in a deployment for a service that picks a free port under `holdfast up`. */
   port: 8080,
   cpu: 0.1,
   memoryMiB: 512,

@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { enginesFolder, nodeName } from './layout.ts';
 import { limits } from './limits.ts';
 
-// Patroni waits forever for a first start that was interrupted, so such a start is redone from scratch.
-// Invariant: while the marker exists, no service's database does, so there is nothing to lose.
+// This marker file exists while the cluster's first start is in progress. Patroni waits forever after an
+// interrupted first start, so that is redone from scratch. Invariant: while the marker exists, no service's
+// database does, so no data is lost.
 
 const markerIn = (dataFolder: string): string => join(enginesFolder(dataFolder), 'postgres-bootstrapping');
 

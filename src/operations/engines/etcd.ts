@@ -20,7 +20,7 @@ export function etcdNode({ programs }: NodeRunnerConfig, layout: EngineLayout, f
     'initial-advertise-peer-urls': peerUrl,
     'initial-cluster': `default=${peerUrl}`,
     'auto-compaction-retention': '10m',
-    // The password is random, so a slow hash would add nothing.
+    // Use the lowest bcrypt cost: the password is random, so a slow hash adds no security.
     'bcrypt-cost': 4,
     logger: 'zap',
     'log-level': 'warn',

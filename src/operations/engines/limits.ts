@@ -4,7 +4,10 @@ export const limits = {
   /** The first half start as primaries, each with one replica in the second half. */
   redisNodes: 6,
 
-  /** Ports are chosen from here, below the ephemeral range, since they must be free at every later start. */
+  /**
+   * The start of the range from which ports are chosen. It is below the ephemeral range, because the ports
+   * must be free at every later start.
+   */
   portMin: 12_000,
   portMax: 19_999,
   /** Redis Cluster's bus listens this far above the client port. */

@@ -12,8 +12,8 @@ import type { EngineNode, NodeRunnerConfig } from './node.ts';
 const scope = 'holdfast';
 
 /**
- * Patroni starts PostgreSQL in a session of its own, where killing the runner's process group misses it. The
- * pid file can be stale, so the process must also name this data directory.
+ * Kills PostgreSQL by its pid file. Patroni starts it in a separate session, so killing the runner's process
+ * group misses it. The file can be stale, so the process must also name this data directory.
  */
 const killPostmaster = `
 read -r pid < "$1/postmaster.pid" || exit

@@ -1,4 +1,7 @@
-/** An older release of a project: a copy of it, what it declares, and what the current one breaks of that. */
+/**
+ * Checks out an older release of a project, reads what it declares, and finds the current release's breaking
+ * changes.
+ */
 
 export { checkOutRelease } from './checkout.ts';
 export type { ReleaseChange } from './compare/change.ts';

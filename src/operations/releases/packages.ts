@@ -16,11 +16,14 @@ export interface ReleaseRoots {
   readonly current: string;
   /** The folder that was copied, unless the release is a git revision. */
   readonly folder: string | undefined;
-  /** From a root to the folder of the config. */
+  /** The path from a release's root to the folder of its config. */
   readonly projectPath: string;
 }
 
-/** Objects of these packages pass between a service and Holdfast, so both releases must use one copy. */
+/**
+ * Matches the packages whose objects pass between a service and Holdfast, so that both releases must use the
+ * same copy.
+ */
 const sharedPackage = /^(holdfast|zod|kysely|fastify|undici|pg|jose|ws|@bufbuild.*|@connectrpc.*)$/;
 
 export function linkPackages(roots: ReleaseRoots): void {
@@ -90,7 +93,7 @@ function link(target: string, path: string): void {
   symlinkSync(target, path, 'junction');
 }
 
-/** `.`, `a` and `a/b` for `a/b`. */
+/** Returns every folder on the way to a path: `.`, `a` and `a/b` for `a/b`. */
 export function foldersDownTo(path: string): string[] {
   const parent = dirname(path);
   return parent === path || path === '' ? [path || '.'] : [...foldersDownTo(parent), path];
@@ -99,7 +102,7 @@ export function foldersDownTo(path: string): string[] {
 interface Manifest {
   readonly name?: string;
   readonly dependencies?: Readonly<Record<string, string>>;
-  /** In a lock file, by their paths. */
+  /** The packages of a lock file, keyed by path. */
   readonly packages?: Readonly<Record<string, { readonly version?: string }>>;
 }
 

@@ -50,7 +50,10 @@ export interface SystemOptions {
    * and the programs a private server.
    */
   readonly postgres?: string | undefined;
-  /** Whether `REDIS_URL` is set. By default it is for programs, and for services that have one. */
+  /**
+   * Whether `REDIS_URL` is set. By default it is set for programs, and for services if the environment
+   * already has the variable.
+   */
   readonly redis?: boolean | undefined;
 }
 
@@ -175,7 +178,10 @@ function serviceProgram(spec: Spec, settings: LaunchSettings, options: PlanOptio
   return { service, instance, port, args, env, main };
 }
 
-/** The instances of the programs that are not `command` services of the config. */
+/**
+ * Returns the process specs of the standalone programs, except those that the config lists as `command`
+ * services.
+ */
 function programSpecs({ programs = {}, instances }: PlanOptions, { processes }: Topology): Spec[] {
   return Object.keys(programs).flatMap((name) => {
     const listed = processes.find(({ service }) => service === name);

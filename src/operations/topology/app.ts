@@ -120,7 +120,8 @@ function withApp(config: AnyConfig): ExpandedConfig {
   let name = 'app';
   while (systems.some((system) => system.name === name)) name = `my-${name}`;
 
-  // A service with a contract exposes only its operations, and its health for the default drill.
+  // A service with a contract exposes only its operations, plus its health endpoint, which the default drill
+  // uses.
   const defaults = own.map(([service, options]): Route => {
     if (options.command !== undefined || options.api === undefined)
       return { prefix: `/${service}`, service };

@@ -24,8 +24,8 @@ export interface CommandContext {
 }
 
 export interface RunningInstance {
-  /** `echo-a-1` */
+  /** The instance's name, such as `echo-a-1`. */
   readonly name: string;
-  /** `http://127.0.0.1:8080` */
+  /** The instance's base URL, such as `http://127.0.0.1:8080`. */
   readonly address: string;
 }

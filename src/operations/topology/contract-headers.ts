@@ -3,7 +3,7 @@ import { choicesOf, jsonSchemaOf } from '../../application/api/schemas/index.ts'
 import type { Schema } from '../../foundation/schema/index.ts';
 import type { Route } from './gateway.ts';
 
-/** The headers that a contract gives an operation, which a page of another origin must be allowed to use. */
+/** Returns the headers that a contract declares for an operation, which CORS must allow. */
 export function contractHeaders(
   { credentials = [] }: Api,
   operation: Operation,

@@ -9,8 +9,8 @@ export function apisOf({ services }: System): Api[] {
 }
 
 /**
- * Appends a route for each public operation. A written route with the same service, path and method keeps its
- * place and inherits the operation's terms, so it can add a rate limit or CORS.
+ * Appends a route for each public operation. A user-defined route with the same service, path and method
+ * keeps its position and inherits the operation's settings, so it can add a rate limit or CORS.
  */
 export function withContractRoutes(system: System): System {
   const routes = [...(system.routes ?? [])];

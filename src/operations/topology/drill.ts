@@ -64,7 +64,7 @@ export interface Clients {
 export type Check = Judged | NotJudged;
 
 interface Judged {
-  /** `causal`, `exactly-once` */
+  /** The name of the guarantee, such as `causal` or `exactly-once`. */
   readonly name: string;
   /**
    * A readable description of the violation, and the few operations that show it. Empty if the check passed.

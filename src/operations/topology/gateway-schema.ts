@@ -40,7 +40,10 @@ const method = textMatching(
 const timeout = numberUpTo(limits.timeoutMsMax, 'milliseconds');
 const attempts = wholeNumber(1, limits.attemptsMax);
 
-/** `'user'`, or `{"header": "x-tenant"}`: a word, or an object of one key with a text. */
+/**
+ * Returns a schema for either a keyword, such as `'user'`, or an object with one string field, such as
+ * `{"header": "x-tenant"}`.
+ */
 function wordOr<T>(words: readonly string[], keys: readonly string[]): z.ZodType<T> {
   const forms = [...words.map((word) => `"${word}"`), ...keys.map((key) => `{"${key}": ...}`)];
   const test = (value: unknown): boolean => {
@@ -269,7 +272,7 @@ export const gatewayConfigSchema = objectSchema('an object { routes }, or a list
   trustedPeers: trustedPeersSchema,
 });
 
-/** @internal Everything that is wrong with a value; it is a GatewayConfig when there is nothing. */
+/** @internal Returns all problems with a value. If there are none, it is a valid GatewayConfig. */
 export function gatewayProblems(value: unknown): Problem[] {
   const problems = validationProblems(gatewayConfigSchema, value);
   if (problems.length > 0) return problems;

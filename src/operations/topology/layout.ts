@@ -94,7 +94,9 @@ function layOutService(name: string, base: PlannedService, override: ServiceOver
   return { specs, portsFrom };
 }
 
-/** Ports that two instances would share, and names that would mean both a service and an instance. */
+/**
+ * Finds ports that two instances would share, and names that would refer to both a service and an instance.
+ */
 export function* portClashes(laid: readonly ServiceLayout[]): Iterable<Problem> {
   const holders = new Map<number, string>();
   const names = new Set(laid.flatMap(({ specs }) => specs.map(({ service }) => service)));

@@ -30,12 +30,15 @@ export const limits = {
 
 export const defaultPorts = { registry: 8500, gateway: 8000, collector: 4318, console: 8600 } as const;
 
-/** @internal Names a service cannot have: they are instances of every topology, or lines of `up` itself. */
+/**
+ * @internal Names that a service cannot have, because they belong to the platform's own instances or label
+ * the output of `up` itself.
+ */
 export const reservedServices: readonly string[] = [...Object.keys(defaultPorts), 'holdfast'];
 
 /**
- * Names a system cannot have: they are commands of `holdfast`. The list never grows, as that would break
- * configs: a newer command gives way to a system of its name.
+ * Names that a system cannot have, because they are commands of `holdfast`. The list never grows, since that
+ * would break existing configs. Instead, a system takes precedence over a newer command of the same name.
  * @internal
  */
 export const reservedSystems: readonly string[] = [

@@ -12,12 +12,11 @@ export function usesEngine({ env }: Pick<ProcessSpec, 'env'>, engine: EngineName
 }
 
 /**
- * Puts into environment values what is known once every port is: `{address}` is where the instance itself
- * listens, `host:port`; `{addresses}` are those of all instances of its service, in order, with commas
- * between; `{gateway}` is where the gateway listens, nothing without one; `{data}` is a folder that the
- * instances of the service share. `{postgres}` and `{redis}` are the engines' URLs. Without engines their
- * variables are left out, so that the environment of `up` can supply them. Other braces stay as they are.
- * @internal
+ * Fills in the placeholders of environment values once all ports are known. `{address}` is the instance's own
+ * `host:port`, and `{addresses}` those of all instances of its service, in order and comma-separated.
+ * `{gateway}` is the gateway's address, or empty without one. `{data}` is a folder that the service's
+ * instances share. `{postgres}` and `{redis}` are the engines' URLs; without engines their variables are
+ * omitted, so that the environment of `up` can supply them. Other braces are left unchanged. @internal
  */
 export function fillPlaceholders(
   specs: readonly ProcessSpec[],

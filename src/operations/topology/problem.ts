@@ -12,7 +12,7 @@ export interface Problem {
 
 export type DataPath = readonly (string | number)[];
 
-/** @internal `systems[0].services.echo-a.port`. */
+/** @internal Formats a path, such as `systems[0].services.echo-a.port`. */
 export function pathText(path: DataPath): string {
   let text = '';
   for (const key of path) {
@@ -23,7 +23,7 @@ export function pathText(path: DataPath): string {
   return text;
 }
 
-/** A value as an error shows it: short, and never a whole tree. */
+/** Formats a value briefly for an error message, without expanding nested data. */
 export function describeValue(value: unknown): string {
   if (typeof value === 'string')
     return JSON.stringify(value.length > 60 ? `${value.slice(0, 60)}...` : value);

@@ -65,8 +65,8 @@ export function authProblems(auth: TokenSource | undefined, path: DataPath): Pro
     return [{ path: at, message: 'needs authorizedParties: the values of azp that mean your application' }];
   }
   if (jwksUrl === undefined || (issuer !== undefined && audience !== undefined)) return [];
-  // Both are required, because an issuer that signs for many applications would otherwise admit the users of
-  // all of them.
+  // Both `issuer` and `audience` are required, because an issuer that signs for many applications would
+  // otherwise admit the users of all of them.
   return [{ path: at, message: 'needs issuer and audience beside a jwksUrl' }];
 }
 

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { limits } from './limits.ts';
 import { objectSchema, recordSchema, schemaFromPredicate } from './shape.ts';
 
-/** One base URL, or several if no load balancer stands before the copies. */
+/** One base URL, or several if there is no load balancer in front of the replicas. */
 type Urls = string | readonly string[];
 
 /** Where `holdfast serve` places services. Other commands ignore it. */

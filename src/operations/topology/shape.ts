@@ -10,7 +10,10 @@ type JsonSchema = Readonly<Record<string, unknown>>;
 /** The argument of an error function. `input` is the invalid value. */
 export type ValidationIssue = { readonly input?: unknown };
 
-/** A value that is tested as a whole: `what` ends the sentence "it must be". */
+/**
+ * Returns a schema that validates a value with one predicate. `what` completes the error message "it must
+ * be".
+ */
 export function schemaFromPredicate<T>(
   what: string,
   test: (value: unknown) => boolean,

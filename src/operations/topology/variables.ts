@@ -28,7 +28,7 @@ export interface LaunchSettings {
   readonly broken: Breakage | undefined;
   readonly dataFolder: string;
   readonly gateway: GatewayConfig;
-  /** The folder of the config: relative paths in arguments and variables mean it. */
+  /** The folder of the config, against which relative paths in arguments and variables are resolved. */
   readonly workingFolder: string;
   readonly environment: NodeJS.ProcessEnv;
 }

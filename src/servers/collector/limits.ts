@@ -13,7 +13,10 @@ export const limits = {
   expandedCharsMax: 40 * 1024 * 1024,
   /** The cost charged per non-empty histogram bucket: two bounds, a count, and the time to format them. */
   bucketChars: 128,
-  /** Heap of the writing thread, far above what it needs. By default V8 lets more garbage pile up. */
+  /**
+   * The heap limit of the writer thread, far above what it needs. Without a limit, V8 lets more garbage
+   * accumulate.
+   */
   storeHeap: { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 12 },
   /** Bytes of requests that are accepted but not yet stored. Further requests get 429 with Retry-After. */
   waitingBytesMax: 64 * 1024 * 1024,
@@ -40,7 +43,7 @@ export const limits = {
   /** The size of the cache of decoded log attributes. */
   knownFieldsMax: 10_000,
   knownFieldBytesMax: 256,
-  /** A source or series with a longer description is remembered by its hash. */
+  /** A source or series with a longer description than this is cached by its hash. */
   knownKeyCharsMax: 512,
 
   /** The period that one file covers. */

@@ -1,6 +1,6 @@
 import type { RejectionCounts } from './refusals.ts';
 
-/** Telemetry on its way from OTLP into the store: rows, with their times checked. */
+/** The row types into which OTLP telemetry is converted, with validated timestamps, before it is stored. */
 
 /** The sender, which OpenTelemetry calls a resource. All records of a resource share one object. */
 export interface TelemetrySource {

@@ -42,7 +42,7 @@ const registry =
 
 const isWindows = process.platform === 'win32';
 const args = process.argv.slice(2);
-// With a trap the shell outlives SIGTERM until the program has finished its requests.
+// The trap keeps the shell alive after SIGTERM until the program has finished its requests.
 const script = `trap exit TERM; ${command.trim()}${args.length === 0 ? '' : ' "$@"'}`;
 const program = isWindows
   ? spawn([command, ...args.map((each) => `"${each}"`)].join(' '), { stdio: 'inherit', shell: true })

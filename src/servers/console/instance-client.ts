@@ -50,7 +50,7 @@ export class InstanceClient {
     return responses.find((each): each is Body => typeof each !== 'string');
   }
 
-  /** Reaches the state that all instances of a service share, through any one that is ready. */
+  /** Sends a request to any one ready instance, for state that all instances of the service share. */
   async any<Body>(service: string, path: string, body?: unknown): Promise<Body> {
     const { poller, isReadOnly } = this.options;
     if (body !== undefined && isReadOnly) throw new HoldfastError('permission_denied', readOnlyText);

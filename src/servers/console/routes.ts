@@ -18,7 +18,7 @@ export interface RouteDependencies {
 
 export function addReadRoutes(app: FastifyInstance, parts: RouteDependencies): void {
   const { platform, poller, viewers, drills, reports } = parts;
-  // A HEAD request for a stream would never end.
+  // HEAD is disabled, because a HEAD request for a stream would never end.
   app.get('/api/stream', { exposeHeadRoute: false }, (_request, reply) => {
     const atMs = poller.polledAtMs;
     viewers.add(reply.raw, [
@@ -33,7 +33,7 @@ export function addReadRoutes(app: FastifyInstance, parts: RouteDependencies): v
   app.get('/api/reports', () => ({ reports: listReports(reports) }));
   app.get<{ Params: { name: string } }>('/reports/:name', ({ params: { name } }, reply) => {
     const text = readReport(reports, name);
-    // A report quotes responses that clients received, so nothing in it may execute.
+    // The policy forbids scripts, because a report quotes the responses that clients received.
     const policy = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; frame-ancestors 'none'";
     return reply
       .type(name.endsWith('.html') ? 'text/html; charset=utf-8' : 'application/json; charset=utf-8')

@@ -11,7 +11,10 @@ export interface TelemetryOptions {
   readonly clusterKey: string | undefined;
 }
 
-/** The collector queries that the page may run. The proxy's cluster key would allow others too. */
+/**
+ * The allowlist of collector queries that the page may run. It is needed because the proxy's cluster key
+ * would permit others too.
+ */
 const allowedQuery = /^(logs|logs\/counts|traces|traces\/[0-9a-f]{32}|metrics|metrics\/[\w.]+)$/;
 
 /** Returns the query string without the console's token, which the collector does not accept. */
@@ -53,7 +56,7 @@ export function addTelemetry(
       .send(await response.text());
   });
 
-  // A HEAD request for a stream would never end.
+  // HEAD is disabled, because a HEAD request for a stream would never end.
   app.get('/api/tail', { exposeHeadRoute: false }, async ({ url }, reply) => {
     const ending = new AbortController();
     tails.add(ending);

@@ -129,7 +129,10 @@ export function leadsToService(found: RouteMatch<RouteRules | PageRules>): found
 
 type Policies = Readonly<Record<string, UpstreamPolicy>>;
 
-/** Divides the in-flight limits among the workers, since the kernel distributes connections evenly. */
+/**
+ * Divides the in-flight limits equally among the workers, which works because the kernel distributes
+ * connections evenly.
+ */
 function partOf(policies: Policies, workers: number): Policies {
   if (workers === 1) return policies;
   return Object.fromEntries(

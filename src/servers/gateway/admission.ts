@@ -29,7 +29,7 @@ function limit(
   if (rateLimit === undefined) return '';
   const { name } = rateLimit;
   const decision = activeConfig.count(rateLimit, client, fields);
-  // The default limit is reported only to clients that exceed it.
+  // The rate-limit headers of the default limit are sent only to clients that exceed it.
   if (decision.isAllowed && name === 'default') return '';
   const policy = `ratelimit-policy: ${rateLimitPolicy(name, rateLimit)}\r\n`;
   const lines = `${policy}ratelimit: ${rateLimitField(name, decision)}\r\n`;

@@ -5,15 +5,16 @@ import type { Refusal } from './refusals.ts';
 const passingStatuses = [429, 502, 503, 504];
 
 /**
- * A browser's `EventSource` reconnects when a stream ends, but gives up for good at any status except 200.
- * Returns an empty stream in place of a refusal that will pass, if the request comes from one.
+ * If a request comes from a browser's `EventSource`, returns an empty stream in place of a temporary error.
+ * An `EventSource` reconnects when a stream ends, but gives up permanently at any status except 200.
  */
 export function eventSourceRetryResponse(
   { reader }: ClientConnection,
   refused: Refusal,
 ): GatewayResponse | undefined {
   const { method, head } = reader;
-  // Browsers add both to every request of an EventSource. Other clients can handle a status.
+  // Browsers send these Accept and Cache-Control values with every `EventSource` request. Other clients can
+  // handle an error status.
   const isEventSource =
     method === 'GET' &&
     head.valueOf('accept') === 'text/event-stream' &&

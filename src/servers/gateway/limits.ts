@@ -1,9 +1,15 @@
 /** Limits of connections. Those of requests are in the config. */
 export const limits = {
-  /** A body up to this is kept until the response arrives, so that it can go to another instance. */
+  /**
+   * A request body up to this size is buffered until the response arrives, so that it can be retried on
+   * another instance.
+   */
   repeatedBodyBytesMax: 64 * 1024,
 
-  /** A longer token is not forwarded by default: with the signed identity it would near 16 KiB. */
+  /**
+   * A longer token is not forwarded by default, because together with the signed identity it would approach
+   * the 16 KiB header limit of most servers.
+   */
   forwardedTokenCharactersMax: 7 * 1024,
   /** Each kind of rejected token, and each service's shed requests, are logged at most once in this time. */
   rejectionLogMs: 10_000,

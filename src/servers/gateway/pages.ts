@@ -7,7 +7,7 @@ import type { ClientConnection } from './forward/client.ts';
 import { formatHeaderLines } from './forward/own-response.ts';
 import type { Refusal } from './refusals.ts';
 
-// An import would also load Node's own WebSocket and fetch client.
+// `getBuiltinModule` is used because importing node:http would also load Node's WebSocket and fetch client.
 const { STATUS_CODES } = process.getBuiltinModule('node:http');
 
 /** Serves the static pages of the gateway from disk. */
@@ -91,7 +91,7 @@ function write(client: ClientConnection, { status, headers, body }: FileResponse
   body.pipe(socket, { end: false });
   body.on('end', () => {
     socket.off('close', abandon);
-    // If the file changed size meanwhile, only a closed connection tells the client.
+    // If the file changed size meanwhile, the only way to tell the client is to close the connection.
     if (bytesLeft === 0) client.responded();
     else client.cutOff();
   });

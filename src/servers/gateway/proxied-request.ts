@@ -109,7 +109,10 @@ export class ProxiedRequest implements ForwardingObserver {
     else this.#admit(user);
   }
 
-  /** A transaction may revoke the token that started it. That token may still repeat its request. */
+  /**
+   * Admits a retry with a revoked token. A transaction may revoke the token that started it, and the client
+   * may still repeat that request with its idempotency key.
+   */
   async #admitRepeat(): Promise<void> {
     const { head } = this.#client.reader;
     if (this.#route.transaction !== undefined && head.valueOf('idempotency-key') !== undefined)
@@ -149,7 +152,8 @@ export class ProxiedRequest implements ForwardingObserver {
     const client = this.#client;
     const { reader } = client;
     const { head, method } = reader;
-    // After an upgrade to HTTP/2, further requests would bypass the gateway's rules.
+    // Upgrades to HTTP/2 are not forwarded, because later requests on that connection would bypass the
+    // gateway's rules.
     const upgrade = /\bh2c?\b/.test(reader.upgrade ?? '') ? undefined : reader.upgrade;
     const route = this.#route;
     const isUpgrade = upgrade !== undefined;
@@ -255,7 +259,8 @@ export class ProxiedRequest implements ForwardingObserver {
   }
 
   ended({ status, isGone }: RequestForwarder): void {
-    // Otherwise the gateway's own response follows, and is counted then.
+    // Count the request only if a response was forwarded or the client left. Otherwise the gateway's own
+    // response follows, and is counted then.
     if (status > 0 || isGone) this.#count(status, this.#eventsSinceMs ?? this.#nowMs);
     if (this.#eventsSinceMs === undefined) this.#release(status > 0);
   }

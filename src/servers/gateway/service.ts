@@ -142,7 +142,9 @@ async function addRevocations(
   );
 }
 
-/** Tokens of an outside provider may be revoked by any service. */
+/**
+ * Returns the services that may revoke tokens: the issuer or, for an outside provider's tokens, any service.
+ */
 const issuersOf = ({ auth }: GatewayRules): readonly string[] =>
   auth !== undefined && 'service' in auth.keysAt ? [auth.keysAt.service] : everyService;
 

@@ -48,7 +48,8 @@ export async function openStore(context: ServiceContext, settings: StoreSettings
   }
   log.info('leases and registrations are kept in Redis', { redis: address.shown, prefix: address.prefix });
   const store = new RedisStore({ ...settings, host, address, observe });
-  // A client that finds the port open must find the list loaded. Redis may still become available later.
+  // Wait for the list to load before the port opens. The registry still starts if Redis is down, since it may
+  // become available later.
   await store.begun();
   const enrolments = new RedisEnrolments(store, (putBack) => {
     const error = `Redis had lost the classic registrations: ${putBack} were put back.`;

@@ -81,7 +81,7 @@ function addReadRoutes(
     return { revision: position.revision, warming, instances: instances.map(({ instance }) => instance) };
   });
 
-  // A HEAD request for a stream would never end.
+  // HEAD is disabled, because a HEAD request for a stream would never end.
   app.get('/v1/watch', { exposeHeadRoute: false }, (request, reply) => {
     const { service } = request.query as { readonly service?: unknown };
     const resume = request.headers['last-event-id'];

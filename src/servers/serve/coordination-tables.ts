@@ -34,7 +34,10 @@ interface CoordinationTablesOptions {
   readonly connections: ProcessConnections;
 }
 
-/** The tables through which the copies of a process talk. They are created when first needed. */
+/**
+ * The tables through which the copies of a `holdfast serve` process coordinate. They are created on first
+ * use.
+ */
 export class CoordinationTables {
   readonly host: Host;
   readonly #options: CoordinationTablesOptions;

@@ -61,7 +61,10 @@ export function unusedSqliteFile(service: string, variables: Variables): string 
   return 'file' in place && existsSync(place.file) ? place.file : undefined;
 }
 
-/** The variables of the config that `process.env` can hold for all services, and those that it cannot. */
+/**
+ * Splits the config's variables into those that all services agree on, which can go into `process.env`, and
+ * those that conflict.
+ */
 export function commonVariables(all: readonly Readonly<Record<string, string>>[]): {
   readonly common: ReadonlyMap<string, string>;
   readonly conflicting: readonly string[];

@@ -2,7 +2,7 @@
 export const limits = {
   /** How often a copy looks for revocations. The copy that stores one responds after two such intervals. */
   revocationPollMs: 200,
-  /** As many as a gateway keeps in memory. */
+  /** The number of revocations that are stored, which equals the number that a gateway keeps in memory. */
   revocationsKept: 65_536,
 
   /** How often a copy with watchers looks for notifications, without and with PostgreSQL's signals. */

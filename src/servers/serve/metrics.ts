@@ -12,7 +12,8 @@ export function labelledByService(metricsBy: ReadonlyMap<string, readonly Metric
       }));
 
       const first = joined.get(metric.name);
-      // Series of another kind, or with other buckets, cannot stand under the same name.
+      // A metric whose kind or buckets differ from an earlier one of the same name is prefixed with its
+      // service, because the two cannot be merged.
       const name =
         first === undefined || haveSameShape(first, metric) ? metric.name : `${service}.${metric.name}`;
       const earlier = joined.get(name)?.points ?? [];

@@ -35,7 +35,7 @@ export class StoredNotifications {
   }
 
   relayFor(service: string): NotificationRelay {
-    // A topic may hold any character, and a database cannot store them all.
+    // Topics are stored as hashes, because a topic may contain characters that a database cannot store.
     const keyOf = (topic: string): string => hash('sha256', JSON.stringify([service, topic]), 'base64url');
     return {
       send: (topic) => outsideContext(() => this.#send(keyOf(topic))),

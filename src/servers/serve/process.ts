@@ -85,7 +85,8 @@ export class ServedProcess {
     this.#options = options;
     this.#plan = planProcess(topology, options.only ?? [], options.environment);
 
-    // No client can know a random key, so without a configured one all internal endpoints refuse it.
+    // Without a configured cluster key, a random one is used. No client can know it, so the internal
+    // endpoints refuse all clients.
     const given = parseEnvironment(options.environment);
     this.clusterKey = given.clusterKey ?? Buffer.from(host.random.bytes(32)).toString('hex');
     const environment: Variables = { ...options.environment, CLUSTER_KEY: this.clusterKey };

@@ -24,7 +24,7 @@ export class StoredRevocations implements RevocationStore {
   async add(user: string, untilMs: number): Promise<void> {
     const database = await this.#tables.open();
 
-    // Numbers are given under a lock, so they commit in order and a reader misses none.
+    // Sequence numbers are assigned under a lock, so they commit in order and a reader misses none.
     await database.exclusively(async (tx) => {
       const newest = tx.selectFrom('holdfast_revocations').select('number').orderBy('number', 'desc');
       const number = ((await newest.limit(1).executeTakeFirst())?.number ?? 0) + 1;

@@ -218,7 +218,7 @@ export function readRegisterWrite(reader: ByteReader): RegisterWrite | undefined
     origin: reader.text(),
     sequence: reader.varint(),
   };
-  // An operator could never override a write with a higher rank or sequence.
+  // Reject a rank or sequence beyond the limits, because an operator could never override such a write.
   if (by.rank > highestRank || by.sequence > limits.sequenceMax || !/^(?:[0-9a-f]{16})?$/.test(by.origin)) {
     throw new MalformedBytes('A register was set by an invalid node.');
   }

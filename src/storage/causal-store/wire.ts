@@ -91,7 +91,7 @@ function readRecord(reader: ByteReader): StoreRecord {
   const stamp = reader.varint();
   const dependencies = readDots(reader);
 
-  // Nearly all records are of these two kinds, so they are built in a single step.
+  // Fast path: nearly all records are puts or deletes, so they are built in a single step.
   if (kind === kinds.put || kind === kinds.delete) {
     const key = reader.text();
     const value = kind === kinds.put ? reader.text() : undefined;
@@ -159,7 +159,9 @@ export function readMember(reader: ByteReader): string {
   throw new MalformedBytes('A member has no address.');
 }
 
-/** The bound is beyond any real stream, and leaves headroom to count on from it. */
+/**
+ * The limit on sequences is higher than any real stream reaches, and leaves headroom for further increments.
+ */
 export function readSequence(reader: ByteReader): number {
   const sequence = reader.varint();
   if (sequence > limits.sequenceMax) throw new MalformedBytes('A sequence is higher than any can be.');

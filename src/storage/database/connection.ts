@@ -29,7 +29,10 @@ export interface ConnectionOptions extends Pick<BeginOptions, 'kind'> {
 
 /** Holds a real connection only during a transaction, so that a retry can go to another server. */
 export class Connection implements DatabaseConnection {
-  /** A conflict or a lost connection. A transaction that is retried must then run again, savepoint or not. */
+  /**
+   * Set after a conflict or a lost connection. A retryable transaction must then run again, even if it rolled
+   * back to a savepoint.
+   */
   transientFailure: Error | undefined;
   readonly #options: ConnectionOptions;
   #isRetried = false;
@@ -73,7 +76,7 @@ export class Connection implements DatabaseConnection {
     this.#session = session;
     this.#isRetried = settings.isRetried === true;
     if (skipsCatalog || (kind !== 'migration' && kind !== 'rebuild')) return;
-    // Another instance may have applied the previous migration.
+    // Reload the catalog, because another instance may have applied the previous migration.
     await catalog
       .load((statement) => session.query(statement))
       .catch(async (error: unknown) => {
@@ -143,7 +146,8 @@ export class Connection implements DatabaseConnection {
       if (changesSchema(name)) await this.#options.loadCatalog().catch(() => {});
       return result;
     }
-    // An explicit transaction has an id, by which a lost response to its commit can be resolved.
+    // The write runs in an explicit transaction, whose id allows the outcome to be looked up if the response
+    // to COMMIT is lost.
     const isUrgent = statement.bookkeeping === 'lease';
     const session = await engine.begin({ isolationLevel: 'read committed', isRetried: true, isUrgent });
     const result = await this.#send(statement, (bound) => session.query(bound)).catch(

@@ -1,20 +1,19 @@
 import type { Clock } from '../../foundation/host/index.ts';
 import { limits } from './limits.ts';
 
-/** Ends a transaction's turn. */
+/** Releases a transaction's slot in the throttle, and reports whether it ended in a conflict. */
 export type EndThrottleTurn = (outcome: 'conflict' | 'other') => void;
 
 /**
- * Lets fewer transactions of one kind run at once while they conflict. PostgreSQL's serializable isolation
- * locks whole index pages, so on a small table unrelated transactions abort each other, as those on one hot
- * row do. A short wait costs less than running again.
- *
- * The limit halves while conflicts are frequent, and grows slowly with successes until it is lifted. It only
- * delays the start of a transaction, so it changes no result.
+ * Limits the concurrency of a kind of transaction while it conflicts. PostgreSQL's serializable isolation
+ * locks whole index pages, so on a small table even unrelated transactions abort each other, like those on
+ * one hot row. A short wait costs less than a retry. The limit halves while conflicts are frequent, and grows
+ * slowly with successes until it is lifted. It only delays the start of a transaction, so it changes no
+ * result.
  */
 export class ConflictThrottles {
   readonly #clock: Clock;
-  /** Has only the kinds that have conflicted recently. */
+  /** The throttles by kind of transaction, only for the kinds that have conflicted recently. */
   readonly #throttles = new Map<string, Throttle>();
 
   constructor(clock: Clock) {
@@ -89,7 +88,8 @@ class Throttle {
       this.#admitWaiting();
     };
 
-    // A slow transaction must not hold up the others, which it may even be waiting for.
+    // A slow transaction loses its slot after a timeout, so that it does not block the others, which it may
+    // even be waiting for.
     const timer = this.#clock.setTimer(this.#turnMs, () => {
       this.#earn(this.#creditPerStep / limits.throttleSlowTurnsPerStep);
       leave();
@@ -104,7 +104,8 @@ class Throttle {
   }
 
   /**
-   * At a limit of one, a conflict suggests that a slow transaction outlasted its turn, so turns get longer.
+   * Records a conflict. At a limit of one, it suggests that a slow transaction outlasted its time slot, so
+   * the slot is lengthened.
    */
   #conflictedInTurn(): void {
     if (this.#limit === 1) this.#turnMs = Math.min(2 * this.#turnMs, limits.throttledTurnMsMax);
@@ -127,7 +128,7 @@ class Throttle {
     }
     this.#hasJustGrown = true;
     this.#limit += 1;
-    // The new limit survives one early conflict.
+    // Start with enough credit that one conflict does not halve the limit.
     this.#credit = limits.throttleConflictCost;
     if (this.#limit !== limits.throttledConcurrencyMax + 1) return;
 

@@ -37,7 +37,7 @@ export class Database<Tables> extends Kysely<Tables> {
   readonly #props: KyselyInstanceProps;
   readonly #exclusive: KyselyInstanceProps;
   readonly #parts: TransactionParts;
-  /** The `total` of the migration history from before the catalog was last read. */
+  /** The migration history's `total`, as read just before the catalog was last loaded. */
   #catalogTotal: number | undefined;
 
   /** Applications get an instance from `defineService` or `openDatabase`. */

@@ -28,8 +28,8 @@ export function drizzleDriver<Tables>(tx: Transaction<Tables>): DrizzleDriver {
 }
 
 /**
- * Drizzle wraps the error of a statement in one whose message lists the parameters. That would hide a
- * conflict from the retry and an outage from the client, and put the parameters into the log.
+ * Unwraps a statement's error from Drizzle's wrapper, whose message lists the parameters. The wrapper would
+ * hide a conflict from the retry logic and an outage from the client, and put the parameters into the log.
  */
 export function withoutDrizzleWrapper(error: unknown): unknown {
   const isWrapper = error instanceof Error && 'query' in error && 'params' in error;

@@ -59,7 +59,10 @@ export interface Engine {
   /** Runs a statement that may be forbidden inside a transaction, such as VACUUM. */
   run(statement: Statement, kind?: 'migration'): Promise<Result>;
   begin(options: BeginOptions): Promise<Session>;
-  /** Returns an engine on one connection, which its `close` ends. SQLite has no sessions to tell apart. */
+  /**
+   * Returns an engine bound to one connection, which its `close` ends. SQLite omits this method, because it
+   * has no sessions.
+   */
   reserve?: (() => Promise<Engine>) | undefined;
   /** Reads again what the engine knows of the schema. */
   schemaChanged?(): Promise<void>;
@@ -70,7 +73,10 @@ export interface Engine {
   close(): Promise<void>;
 }
 
-/** Wakes the other instances that use a database. A signal can be lost, so it only makes polling rarer. */
+/**
+ * Wakes the other instances that use a database. A signal can be lost, so signals reduce polling but do not
+ * replace it.
+ */
 export interface Signals {
   /** Whether signals arrive at present. */
   isListening(): boolean;

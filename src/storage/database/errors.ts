@@ -44,16 +44,20 @@ recognizeAcrossCopies(OutcomeUnknown, 'OutcomeUnknown');
  */
 export const isOutcomeUnknown = (error: unknown): error is HoldfastError => error instanceof OutcomeUnknown;
 
-/** A migration on SQLite has to start again as a `rebuild`: foreign keys cannot be turned off midway. */
+/**
+ * Thrown to restart a SQLite migration as a `rebuild`, because foreign keys cannot be turned off in the
+ * middle of a transaction.
+ */
 export class ForeignKeysEnforced extends Error {}
 
 /**
- * Makes an error of the driver fit for a log: its cause names the statement, and its message quotes no
- * parameter. The error keeps its class and its code, by which applications recognize violated constraints.
+ * Prepares a driver error for logging: its cause names the statement, and its message quotes no parameter.
+ * The error keeps its class and its code, by which applications recognize violated constraints.
  */
 export function addStatementToError(failure: unknown, { sql, parameters }: Statement): void {
   const error = failure instanceof HoldfastError ? failure.cause : failure;
-  // An error of the connection is shared by all its statements.
+  // A connection error is left unchanged, because all statements on that connection share the same error
+  // object.
   if (!(error instanceof Error) || error.cause !== undefined || 'syscall' in error) return;
   const isFromDatabase = 'severity' in error || 'errcode' in error;
   if (failure !== error && !isFromDatabase) return;

@@ -33,7 +33,10 @@ export const limits = {
   throttledTurnMs: 50,
   throttledTurnMsMax: 200,
   throttledKindsMax: 1_000,
-  /** A deferred statement that has found no other to travel with is sent after this long. */
+  /**
+   * A deferred statement is sent on its own after this long, if no other statement has come to share its
+   * round trip.
+   */
   deferredMs: 10,
   /** A transaction that runs no statement for this long is rolled back, which releases its locks. */
   idleInTransactionMsMax: 2_000,
@@ -80,8 +83,8 @@ export const limits = {
   /** Further connections while the pool is in use: for the leases of jobs, of consumers and of sagas. */
   leaseConnectionsMax: 3,
   /**
-   * The same two bounds for all services of one process together. With that of the health checks they make 9
-   * connections, so that two copies and an operator fit a plan with 20.
+   * The pool size and the lease connections, for all services of one process together. With the health-check
+   * connection they total 9, so that two copies of the process and an operator fit a hosting plan with 20.
    */
   sharedConnectionsMax: 7,
   sharedLeaseConnectionsMax: 1,

@@ -45,7 +45,10 @@ export function normalizedSqlOf(sql: string): string {
     .trim();
 }
 
-/** Parts that end at the same place in every dialect, and last, the start of any other quote or comment. */
+/**
+ * Matches the comments and quoted parts that end at the same place in every dialect or, failing that, the
+ * start of any other quote or comment.
+ */
 const quotedOrAmbiguous = new RegExp(
   [
     /--[^\r\n]*(?:\r?\n|$)|\/\*(?:(?!\/\*)[\s\S])*?\*\//.source,

@@ -73,7 +73,7 @@ export class DatabaseTelemetry {
     this.#reads.set(server, (this.#reads.get(server) ?? 0) + 1);
   }
 
-  /** Also makes the error of a failed statement fit for a log. */
+  /** Measures a statement. If it fails, this also prepares its error for logging. */
   async measure<T extends Result | undefined>(
     { name, kind }: Operation,
     statement: Statement,
@@ -124,7 +124,7 @@ export class DatabaseTelemetry {
       value: (server: ServerStatus) => number | undefined,
     ): void =>
       meter[kind]({ name: `holdfast.db.${name}`, unit, description }, ['holdfast.db.server'], (report) => {
-        // A meter omits a value that is not a number.
+        // A missing value is reported as NaN, which the meter omits.
         for (const server of this.status().servers) report(value(server) ?? Number.NaN, server.name);
       });
     perServer('total', ['reads', '{read}', 'Reads outside transactions.'], ({ reads }) => reads);

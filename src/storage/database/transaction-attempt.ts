@@ -27,7 +27,7 @@ export interface TransactionHooks {
 interface AttemptOptions extends TransactionHooks {
   readonly props: KyselyInstanceProps;
   readonly settings: TransactionSettings;
-  /** Undefined for a transaction that cannot lose a conflict to a later one. */
+  /** The conflict throttles, or undefined for a transaction that cannot lose a conflict to a later one. */
   readonly contention: ConflictThrottles | undefined;
   kindOf(): string;
   retry<T>(attempt: () => Promise<T>): Promise<T>;
@@ -72,7 +72,8 @@ export class TransactionAttempt<Tables> {
       const connection = await this.#begun;
       await connection?.rollback();
 
-      // The callback may have wrapped a conflict, or have taken it for a reason to refuse.
+      // Prefer the transient failure, because the callback may have wrapped a conflict in another error or
+      // turned it into a refusal.
       throw connection?.transientFailure ?? withoutDrizzleWrapper(error);
     }
   }
@@ -104,8 +105,8 @@ export class TransactionAttempt<Tables> {
     await begin();
     if (wasThrottled || !contention.isThrottled(kindOf)) return;
 
-    // The throttle began while this transaction was waiting for its connection, so it queues for a turn like
-    // later ones.
+    // Throttling started while this transaction was waiting for its connection, so it rolls back and queues
+    // like later ones.
     await connection.rollback();
     this.#endTurn('other');
     this.#endTurn = await contention.takeTurn(kindOf);

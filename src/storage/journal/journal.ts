@@ -85,7 +85,7 @@ export class OpenedJournal implements Journal {
   #segment: Segment | undefined;
   #snapshotInProgress = false;
   #snapshotEnded: (() => void) | undefined;
-  /** Ends a snapshot's wait for the records before it, if they cannot become durable. */
+  /** A callback that cancels a snapshot's wait for earlier records, if those cannot become durable. */
   #reviewWait: (() => void) | undefined;
   #started = false;
   #stopped = false;
@@ -201,7 +201,7 @@ export class OpenedJournal implements Journal {
     if (this.#commit.held) return 'full';
     if (this.#commit.queuedBytes + bytes > limits.queueBytesMax) return 'busy';
     const segment = this.#segment;
-    // Records that are already assigned to this segment wait for disk space, so further ones are refused.
+    // Refuse the append, because the records already assigned to this segment are waiting for disk space.
     if (segment?.ready === false && this.#preallocator.full) return 'full';
     if (segment !== undefined && segment.leftBytes >= bytes) return segment;
     const next = this.#preallocator.take(bytes);

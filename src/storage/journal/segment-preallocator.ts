@@ -30,7 +30,10 @@ export class SegmentPreallocator {
   #retry: Timer | undefined;
   #retryMs: number = limits.fullRetryMs;
   #full = false;
-  /** The last segment was shrunk to its assigned records, so the next can be taken only once it exists. */
+  /**
+   * Whether the last segment was shrunk to fit its assigned records. The next segment can then be taken only
+   * once it exists on disk.
+   */
   #isShrunk = false;
   #yields = false;
   #stopped = false;

@@ -7,9 +7,9 @@ import { awaitDiskOperation, type DiskSteps, StepFailure, tryDiskOperation } fro
 import { blockBytes, frameBytes, writeBlock, writeFrame } from './wire.ts';
 
 /**
- * The source of a snapshot. It is called once inside `snapshot`, and its result is called for chunks until it
- * returns none. The chunks must cover all records before `position`, and may include effects of later ones,
- * which are replayed on top. A chunk has 1 byte to 8 MiB, and is copied.
+ * The source of a snapshot. It is called once inside `snapshot`, and returns a function that yields one chunk
+ * per call until there are none. The chunks must cover all records before `position`, and may include effects
+ * of later ones, which are replayed on top. A chunk has 1 byte to 8 MiB, and is copied.
  */
 export type SnapshotSource = (position: number) => () => Uint8Array | undefined;
 

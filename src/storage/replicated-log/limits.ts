@@ -17,8 +17,8 @@ export const limits = {
    */
   lostLeaderStepMs: 30,
   /**
-   * After this many failed candidacies, the timeout doubles with each further one. If persisting a vote takes
-   * longer than an election, each candidacy would otherwise replace the last before it completes.
+   * After this many failed elections, the timeout doubles with each further one. Otherwise, if persisting a
+   * vote takes longer than an election, each election would replace the previous one before it completes.
    */
   candidaciesAtOnce: 2,
   /** Maximum number of those doublings. */
@@ -39,13 +39,13 @@ export const limits = {
   /** The longest that a member with an intact disk waits for those responses. */
   recallPatienceMs: 500,
   /**
-   * How long a member with an empty disk waits for the rest, when it finds only a majority of members with
-   * empty disks.
+   * How long a member with an empty disk waits for the remaining members, when a majority has responded and
+   * all of those have empty disks.
    */
   firstStartPatienceMs: 5_000,
   /**
-   * A member with this many durable votes and entries must be known to the others, unless they began their
-   * log without it. They persist such counts ten times a second.
+   * Once a member has made this many votes and entries durable, its peers must have a record of it, unless
+   * they started their log without it. Peers persist such counts ten times a second.
    */
   promisesHeardMin: 20,
   /**
@@ -78,7 +78,7 @@ export const limits = {
    * entries.
    */
   promisesMax: 1_000,
-  /** Entries kept in memory for lagging followers, although a snapshot covers them. */
+  /** The number of entries kept in memory for lagging followers, even though a snapshot covers them. */
   trailingEntriesMax: 16_384,
   trailingBytesMax: 16 * 1024 * 1024,
 

@@ -32,7 +32,7 @@ export type RaftMessage =
       readonly commit: number;
       readonly entries: readonly LogEntry[];
     }
-  /** All up to `match` is durable, and equal to the leader's log. */
+  /** The follower's entries up to `match` are durable, and equal to the leader's. */
   | { readonly kind: 'appended'; readonly term: number; readonly match: number }
   /** The follower lacks the preceding entry. `hint` is its last entry that may match. */
   | { readonly kind: 'rejected'; readonly term: number; readonly index: number; readonly hint: LogPosition }
@@ -45,7 +45,10 @@ export type RaftMessage =
     }
   | { readonly kind: 'heard'; readonly term: number; readonly round: number }
   | { readonly kind: 'timeout-now'; readonly term: number }
-  /** Asks how many durable votes and entries the receiver remembers of the sender; see `recovery.ts`. */
+  /**
+   * Asks the receiver how many votes and entries the sender had made durable, as far as the receiver
+   * remembers; see `recovery.ts`.
+   */
   | { readonly kind: 'recall' }
   | {
       readonly kind: 'recalled';
@@ -80,7 +83,7 @@ const names = new Map<number, RaftMessage['kind']>(
 
 const writer = new ByteWriter(64 * 1024);
 
-/** The sender, which precedes each message. */
+/** The header that precedes each message and describes its sender. */
 export interface MessageSender {
   readonly id: number;
   /**
@@ -134,7 +137,7 @@ export function encodeMessage(message: RaftMessage, { id, mark }: MessageSender)
   return writer.take();
 }
 
-/** Throws `MalformedBytes`. Entries refer to the payload. */
+/** Throws `MalformedBytes`. Decoded entries share memory with the payload. */
 export function decodeMessage(
   kind: number,
   payload: Uint8Array,

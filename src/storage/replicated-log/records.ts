@@ -20,7 +20,7 @@ export interface SnapshotHead {
   /** The number of votes and entries made durable so far; see `PeerDurableCounts`. */
   readonly mark: number;
   readonly marks: ReadonlyMap<number, number>;
-  /** The last entry that is in the state. */
+  /** The position of the last entry that the snapshot's state includes. */
   readonly base: LogPosition;
   /** The membership at `base`. */
   readonly seats: readonly Seat[];

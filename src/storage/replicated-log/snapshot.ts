@@ -46,7 +46,7 @@ export class SnapshotReader {
   readonly entries: LogEntry[] = [];
   bytes = 0;
 
-  /** Throws `MalformedBytes`. The chunk is kept. */
+  /** Adds a chunk, and keeps a reference to its bytes. Throws `MalformedBytes`. */
   take(bytes: Uint8Array): void {
     this.bytes += bytes.byteLength;
     const chunk = decodeChunk(bytes);

@@ -3,9 +3,10 @@ import type { LogEntry, Seat } from './core/entry.ts';
 import { limits } from './limits.ts';
 
 /**
- * The form of entries, in the journal and in messages alike, so that each is encoded once: `kind term` and,
- * of a command, `request length command`, of members `count (id address isVoter)*`. Numbers are LEB128,
- * texts UTF-8 with their length. Version 1; a change needs a new version and a way to read the old.
+ * The encoding of entries, shared by the journal and by messages so that each entry is encoded once. An entry
+ * starts with `kind term`. A command continues with `request length command`, and a membership entry with
+ * `count (id address isVoter)*`. Numbers are LEB128, and strings are UTF-8 with their length. This is version
+ * 1; a change needs a new version and a way to read the old one.
  */
 export const wireVersion = 1;
 
@@ -38,7 +39,7 @@ export function membersEntry(term: number, seats: readonly Seat[]): LogEntry {
   return { kind: 'members', term, seats, encoded: writer.take() };
 }
 
-/** The entry refers to the bytes that are read. */
+/** The returned entry shares memory with the reader's bytes. */
 export function readEntry(reader: ByteReader): LogEntry {
   const start = reader.position;
   const kind = reader.u8();

@@ -21,7 +21,8 @@ export class Directory implements Discovery {
     const process = must(currentProcess(), 'a simulated process');
     const listed = this.#instances.get(service);
     const notify = (): void => {
-      // Calls wait for a service that has not started yet.
+      // While no fault has been injected, a service without instances is still starting, so calls wait for
+      // it.
       const isStarting = listed?.size === 0 && this.#world.faults.length === 0;
       listener(
         isStarting ? { status: 'asking' } : { status: 'known', instances: [...(listed?.values() ?? [])] },
@@ -62,7 +63,7 @@ export class Directory implements Discovery {
     process.send?.({ state: 'ready' });
   }
 
-  /** The instance stays listed after a crash of its process until its lease would end. */
+  /** Registers an instance. After a crash of its process, it stays listed until its lease would expire. */
   list(own: VirtualProcess, name: string, instance: Instance): void {
     const { id } = instance;
     const listed = must(this.#instances.get(name), 'a planned service');

@@ -17,7 +17,9 @@ import type { World } from './world.ts';
 type Statement = Parameters<Session['query']>[0];
 type Result = Awaited<ReturnType<Session['query']>>;
 
-/** Heartbeats never end, so they count neither as activity nor as points for faults. */
+/**
+ * Matches the heartbeat tables. Heartbeats never stop, so they count neither as activity nor as fault points.
+ */
 const heartbeat = /holdfast_\w*_(members|readers)/i;
 const write = /^\s*(?!select|with|\s)|^\s*with\b.*\b(insert into|delete from|update \S+ set)\b/is;
 
@@ -79,7 +81,7 @@ async function reach(user: EngineUser, point: FaultPoint): Promise<void> {
   await whileRunning(user);
 }
 
-/** Returns undefined for the platform's own polling. */
+/** Returns the fault point after a read, or undefined for the platform's own polling. */
 function pointAfterRead(world: World, statement: Statement, { rows }: Result): FaultPoint | undefined {
   const tables = statement.sql.includes('holdfast_') ? [] : tablesOf(statement.sql);
   if (tables.length === 0) return undefined;
@@ -102,7 +104,8 @@ class FallibleSession implements Session {
     this.#user = user;
     this.#isMigration = isMigration;
 
-    // PostgreSQL rolls back by itself when the connection closes.
+    // Only a shared SQLite engine needs an explicit rollback. PostgreSQL rolls back by itself when the
+    // connection closes.
     if (!user.isShared) return;
     if (user.process.isAlive) user.process.onCrash.add(this.rollback);
     else void this.rollback();
@@ -142,7 +145,8 @@ class FallibleSession implements Session {
 
   async #commitReads(): Promise<undefined> {
     await this.#end('commit');
-    // The locks are released now, so what was read can become outdated.
+    // Report another fault point here: the locks have been released, so the rows that were read can become
+    // stale.
     if (this.#lastRead !== undefined) await reach(this.#user, { ...this.#lastRead, isRelease: true });
   }
 
@@ -156,7 +160,7 @@ class FallibleSession implements Session {
 
     const held = world.reach(process, { ...point, phase: 'before', isExclusive: isShared });
     const isForced = world.takeForcedFailure() !== undefined;
-    // The locks are released before the wait.
+    // A forced rollback happens before the pause, so that the paused transaction holds no locks.
     if (isForced) await this.#end('rollback');
     await held;
     await whileRunning(this.#user);
@@ -169,7 +173,7 @@ class FallibleSession implements Session {
 
     const cause = new Error('The connection was lost.');
     if (isApplied || lost?.random.chance(0.5)) return new OutcomeUnknown(cause);
-    // A known rollback makes the transaction's callback run again.
+    // The transaction is known to have rolled back, so the error is transient and its callback runs again.
     return new DatabaseUnavailable(cause, { isTransient: true });
   }
 

@@ -5,19 +5,19 @@ import { addressOf, type VirtualProcess } from '../virtual-node/index.ts';
 import { parseIfJson } from './calls/values.ts';
 import { durationOf, type Fault, type World } from './world.ts';
 
-/** Stands in for an outside API. */
+/** A mock of an outside API. */
 export type External = (request: Request) => Response | Promise<Response>;
 
-/** A request that a stand-in has handled, whether or not its response arrived. */
+/** A request that a mock of an outside API has handled, whether or not its response arrived. */
 export interface ReceivedRequest {
   readonly method: string;
-  /** With its query. */
+  /** The request path, including the query string. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
 }
 
-/** A response that was made from a string has the type of plain text. */
+/** Plain text may be JSON too, because a `Response` made from a string has that content type. */
 const mayBeJson = /[/+]json|^text\/plain/;
 
 const troubles = ['slow', 'down', '429', '500', 'lost'] as const;
@@ -103,7 +103,7 @@ export class ExternalServer {
 
     if ((await reach('after')) || trouble === 'lost') return void incoming.socket.resetAndDestroy();
     outgoing.writeHead(response.status, [...response.headers].flat());
-    // The caller may be gone.
+    // Errors are ignored, because the caller may have disconnected.
     await pipeline(response.body ?? [], outgoing).catch(() => {});
   }
 
@@ -111,7 +111,7 @@ export class ExternalServer {
     this.accepted.push(request);
     if (!mayBeJson.test(response.headers.get('content-type') ?? '') || response.bodyUsed) return;
 
-    // A stream that fails has issued nothing.
+    // Remember the response body for its ids and tokens. A body whose stream fails is ignored.
     const remember = (text: string): unknown => this.responses.set(request, parseIfJson(text));
     response
       .clone()

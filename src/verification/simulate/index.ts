@@ -1,4 +1,7 @@
-/** Explores and plays a scenario on a plan of processes. `operations/scenario` makes the plan. */
+/**
+ * Explores and runs a scenario on a `Plan`, which lists the processes to simulate. `operations/scenario`
+ * builds the plan.
+ */
 
 export type { Caller } from './calls/call.ts';
 export { connectClient } from './client.ts';

@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
 /** A request, a response or other bytes of a connection, as the run's event log shows them. */
 export interface Message {
   readonly type: 'request' | 'response';
-  /** Names the exchange without what changes from run to run: `POST /orders`. */
+  /** A label for the exchange, without the parts that vary between runs: `POST /orders`. */
   readonly label: string;
   readonly text: string;
   readonly detail: string;
@@ -26,7 +26,10 @@ export class Conversation {
   /** Tells the connections of a run apart. */
   readonly number: number;
   #protocol: Protocol | undefined;
-  /** The labels of requests without a response: by id on a link, and the last one otherwise. */
+  /**
+   * The labels of the requests in flight. On a link they are keyed by request id; otherwise only the latest
+   * is kept.
+   */
   readonly #open = new Map<number, string>();
   /** The streams on which a gateway awaits the head of a response. */
   readonly #forwarded = new Set<number>();

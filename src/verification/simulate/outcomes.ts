@@ -11,13 +11,18 @@ export interface Outcome {
   readonly startMs: number;
   /** Describes an outcome that is neither a success nor a declared failure. */
   readonly error?: string | undefined;
-  /** The error is the service's own response to the request, such as a 404, and no sign of a fault. */
+  /**
+   * Whether the error is the service's own response to the request, such as a 404, rather than a sign of a
+   * fault.
+   */
   readonly isRefusal?: boolean | undefined;
 }
 
 type Ending = Omit<Outcome, 'operation' | 'startMs'>;
 
-/** Counts how the workload's calls end, to tell a run that passed from one that tested nothing. */
+/**
+ * Counts the outcomes of the workload's calls, to distinguish a run that passed from one that tested nothing.
+ */
 export class Outcomes {
   readonly counts: OutcomeCounts = {};
   /** Successes and declared failures. */
@@ -90,7 +95,8 @@ export class Outcomes {
       (value) => add(succeeded(value)),
       (error: unknown) => add(failed(error)),
     );
-    // A rejection that the workload does not handle must still be reported.
+    // Return a derived promise, so that a rejection that the workload does not handle is still reported as
+    // unhandled.
     return called.then((value) => value);
   }
 }

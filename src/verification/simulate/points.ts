@@ -2,7 +2,7 @@
 export interface FaultPoint {
   /** A `request` goes to an outside API. A write that changed no row is a `read`. */
   readonly kind: 'read' | 'commit' | 'request';
-  /** A read has only a point after it. */
+  /** Whether the point is before or after the action. A read has only an `after` point. */
   readonly phase: 'before' | 'after';
   /** The tables that were read or written, or the host of the outside API. */
   readonly tables: readonly string[];
@@ -12,7 +12,10 @@ export interface FaultPoint {
   readonly rows?: readonly unknown[] | undefined;
   /** The process holds a lock on the whole database, so no other write can run here. */
   readonly isExclusive?: boolean | undefined;
-  /** Whether this point ends a read-only transaction. It then repeats that transaction's last read. */
+  /**
+   * Whether this point is the end of a read-only transaction. Its other fields are then copied from that
+   * transaction's last read.
+   */
   readonly isRelease?: boolean | undefined;
   /** The application's file and line, such as `store.ts:38`. */
   readonly site?: string | undefined;
@@ -62,7 +65,8 @@ export function applicationSite(): string | undefined {
     if (isPlatform || /node_modules|node:/.test(frame)) return [];
     return /([^/\\]+:\d+):\d+\)?$/.exec(frame)?.[1] ?? [];
   });
-  // The innermost line may be in a function that all queries share.
+  // Also name the caller in another file, because the innermost line may be in a function that all queries
+  // share.
   const caller = outer.find((site) => site.split(':')[0] !== inner?.split(':')[0]);
   return caller === undefined ? inner : `${inner} from ${caller}`;
 }
@@ -73,7 +77,7 @@ export const isBookkeeping = ({ tables }: FaultPoint): boolean => tables.every(i
 export const isApplicationCommit = (point: FaultPoint): boolean =>
   point.kind === 'commit' && !isBookkeeping(point);
 
-/** Whether a commit hands work to a job, a consumer or a saga, or is made by one. */
+/** Whether a commit enqueues work for a job, a consumer or a saga, or is made by one of those. */
 export const isHandoff = ({ kind, tables }: FaultPoint): boolean =>
   kind === 'commit' &&
   tables.some(

@@ -16,7 +16,7 @@ export interface Program {
   readonly env: Environment;
   readonly args?: readonly string[] | undefined;
   readonly workingFolder?: string | undefined;
-  /** Set for a program that knows nothing of Holdfast, and so reports nothing. */
+  /** Set for a program that does not use Holdfast, and so does not report its state. */
   readonly standalone?: StandaloneProgram | undefined;
   /** Runs in the simulated process, at each of its starts. */
   main(directory: Directory): Promise<unknown>;
@@ -96,10 +96,11 @@ function start(
 
   const onExit = (code: number): void => {
     if (process.isTerminating) return;
-    // A fault can keep an instance from starting again. It is then restarted, like one that has crashed.
+    // A failed restart is tolerated, because a fault can keep an instance from starting. It is restarted
+    // again, as after a crash.
     if (!isReady && onFirstReady === undefined) return;
     const what = isReady ? `exited with code ${code}` : 'cannot start';
-    // The last lines of its log may still be buffered.
+    // Fail in a later event, because the last lines of the process's log may still be buffered.
     world.scheduler.after(0, () =>
       world.scheduler.fail(new HoldfastError('failed_precondition', `${name} ${what}: ${lastLine}`)),
     );

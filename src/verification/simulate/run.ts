@@ -51,7 +51,7 @@ export class Run {
   readonly outcomes = new Outcomes();
   readonly databases: Databases;
   readonly client: VirtualProcess;
-  /** The stand-ins, by origin. */
+  /** The mocks of outside APIs, by origin. */
   readonly externals = new Map<string, ExternalServer>();
   readonly stores: TableStore[] = [];
   readonly background: BackgroundWork[] = [];
@@ -227,7 +227,7 @@ export class Run {
     };
     const hasRegistry = programs.some(({ service }) => service === 'registry');
     const calls = connectClient(hasRegistry ? [address('registry')] : directory, this.plan, outcomes);
-    // The gateway and the callers learn of the last instance.
+    // Give the gateway and the callers time to discover the last instance.
     await client.sleep(50);
 
     return {

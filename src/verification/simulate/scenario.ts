@@ -15,9 +15,9 @@ export interface Simulated {
   address(service: string): string;
   /** A service's database, without faults. */
   database<Tables = AnyTables>(service: string): Database<Tables>;
-  /** The requests that the stand-in for an origin has handled. */
+  /** The requests that the mock of this origin has handled. */
   received(origin: string): readonly ReceivedRequest[];
-  /** The mails that the stand-in for SMTP has accepted. */
+  /** The mails that the mock SMTP server has accepted. */
   mails(): readonly ReceivedMail[];
   /** What the scenario's `setup` returned. */
   // biome-ignore lint/suspicious/noExplicitAny: each scenario has values of its own
@@ -26,7 +26,10 @@ export interface Simulated {
   readonly random: Prng;
   /** Lets time pass. */
   sleep(delayMs: number): Promise<void>;
-  /** Moves all wall clocks forward at once, for timers of days. A drill cannot do that. */
+  /**
+   * Moves all wall clocks forward at once, to trigger timers that are days away. It is not available in a
+   * drill.
+   */
   skip(byMs: number): void;
 }
 
@@ -48,9 +51,9 @@ export interface ScenarioSettings {
   readonly setup?: ((simulated: Simulated) => unknown) | undefined;
   /** What exploration does not compare: `[service.]table[.column]`, or an outside host. */
   readonly ignore?: readonly string[] | undefined;
-  /** The findings that are intended, by id, each with the reason. */
+  /** The findings that are accepted as intended behaviour, by id, each with the reason. */
   readonly accept?: Readonly<Record<string, string>> | undefined;
-  /** Stand-ins for outside APIs, by origin. They suffer faults too. */
+  /** Mocks of outside APIs, by origin. Faults are injected into them too. */
   readonly externals?: Readonly<Record<string, External>> | undefined;
   /** The kinds of faults to choose from; all by default. */
   readonly faults?: readonly FaultKind[] | undefined;
@@ -80,7 +83,10 @@ export interface ScenarioSettings {
  * });
  */
 export function defineScenario<Result>(scenario: Scenario<Result>): Scenario<Result>;
-/** Without an invariant, the workload's calls are explored: each is disturbed at each of its points. */
+/**
+ * Without an invariant, the workload's calls are explored: faults are injected at each fault point of each
+ * call.
+ */
 export function defineScenario<Result>(
   scenario: Omit<Scenario<Result>, 'invariant'>,
 ): Omit<Scenario<Result>, 'invariant'>;

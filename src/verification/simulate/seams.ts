@@ -13,7 +13,7 @@ export function patchPlatform(patches: Patches): void {
   patches.replace(engines, 'open', (process, open) => (place, options) => {
     return runOf(process)?.databases.open(process, open, place, options) ?? open(place, options);
   });
-  // A crash ends a process, not its machine, so SQLite's log need not be flushed.
+  // Skip fsync of SQLite's write-ahead log, because a simulated crash ends only a process, not its machine.
   patches.replace(fs.promises, 'open', (process, open) => {
     return process.name === sqliteProcess ? async () => ({ async datasync() {}, async close() {} }) : open;
   });
@@ -21,7 +21,7 @@ export function patchPlatform(patches: Patches): void {
     host: nodeHost({ faultsAllowed: false }),
     discovery: { watch: () => () => {} },
   });
-  // Only the caller knows whether a request may be repeated.
+  // Calls are patched in the caller, because only it knows whether a request is safe to repeat.
   patches.replace(
     Object.getPrototypeOf(calls),
     'request',

@@ -34,7 +34,7 @@ export interface SeedResult {
   readonly faults: readonly FaultKind[];
   readonly outcomes: OutcomeCounts;
   readonly traceHash: number;
-  /** Set if the seed was played twice, and the runs differed. */
+  /** Set if the seed was run twice and the two runs differed. */
   readonly difference?: string | undefined;
   readonly rollout?: RolloutRecord | undefined;
 }
@@ -65,14 +65,14 @@ export interface ExploreRequest {
   isOutOfTime(): boolean;
 }
 
-/** Keeps Node virtualized, with the platform's seams, until it is disposed of. */
+/** Virtualizes Node and patches the platform, until the result is disposed of. */
 export const virtualize = (): Disposable => virtualizeNode(patchPlatform);
 
 /** Explores one scenario on one system, and plays its seeds. Node must be virtualized meanwhile. */
 export class Simulation {
   readonly #plan: Plan;
   readonly #given: Partial<Scenario>;
-  /** The given scenario, with a workload and an invariant where it has none. */
+  /** The given scenario, with a default workload and invariant filled in if it has none. */
   readonly #scenario: Scenario;
   readonly #settings: SimulationSettings;
   /** Undefined if the scenario has a workload. */
@@ -124,7 +124,8 @@ export class Simulation {
       isStarted = true;
       await run.inClient('The start of the services', () => run.client.sleep(limits.quietMs));
     } finally {
-      // Migrated files are reused only if starting wrote no rows, because each start would write them again.
+      // The migrated files are reused only if startup wrote no rows, because each later start would write
+      // those rows again.
       const files = isStarted && !world.hasApplicationWrites ? run.databases.files : [];
       await run.close(() =>
         this.#migrated.save(files.filter((file) => file.startsWith(this.#plan.dataFolder))),
@@ -195,7 +196,7 @@ export class Simulation {
     };
   }
 
-  /** A program may depend on something that is not simulated, so its first seed is played twice. */
+  /** Runs a program's first seed twice, to detect a dependency on something that is not simulated. */
   async #checkRepetition(world: World): Promise<string | undefined> {
     if (this.#hasCheckedRepetition || !this.#plan.programs.some(({ standalone }) => standalone))
       return undefined;
@@ -246,8 +247,8 @@ export class Simulation {
   }
 
   /**
-   * Requires that some call succeeds. Faults can make all calls of a seed fail, so it is checked without
-   * them.
+   * Requires that some call succeeds. Faults can make all calls of a seed fail, so this is checked in a run
+   * without faults.
    */
   async #requireSuccess(seed: number, played: Played): Promise<void> {
     const { run } = played.run.world.faults.length === 0 ? played : await this.#play(seed, []);
@@ -300,6 +301,6 @@ function sourceOf({ apis, calls = [] }: Plan, { users }: Partial<Scenario>): Cal
       "Add one: orders: { module: './orders.ts', api: Orders }";
     throw new HoldfastError('invalid_argument', text);
   }
-  // A program that knows nothing of Holdfast may use 500 for ordinary refusals.
+  // A program that does not use Holdfast may respond with 500 to ordinary invalid requests.
   return new GeneratedCalls(operations, { users, toleratesServerErrors: calls.length > 0 });
 }

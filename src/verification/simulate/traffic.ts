@@ -40,7 +40,7 @@ export class Traffic {
     return { arrivalMs: leavesMs + latencyMs };
   };
 
-  /** Returns the first message that a fault can strike. */
+  /** Returns the first message in these bytes that is eligible for a fault. */
   #read(from: Endpoint, bytes: Buffer): Message | undefined {
     const client = from.isClient ? from : from.peer;
     const conversation = this.#conversations.get(client) ?? new Conversation(this.#conversationCount++);
@@ -75,7 +75,7 @@ export class Traffic {
       (fault) => `is cut off from ${receiver.name} for ${durationOf(fault)}`,
     );
     if (partition !== undefined) this.#partitions.set(pair, nowMs + partition.durationMs);
-    // TCP resends what is lost, so a message is lost only with its connection.
+    // TCP retransmits lost packets, so a message can be lost only together with its connection.
     const loss = world.strikes(
       'loss',
       name,

@@ -20,7 +20,7 @@ export const faultKinds = [
 export type FaultKind = (typeof faultKinds)[number];
 
 export interface Fault {
-  /** Identifies the fault by its point, and is the same in every run of the seed. */
+  /** Identifies the fault by its injection point, and is the same in every run of the seed. */
   readonly key: string;
   readonly kind: FaultKind;
   readonly durationMs: number;
@@ -38,7 +38,7 @@ export interface StoryEvent {
   readonly exchange?: string | undefined;
   /** A whole message, or the statements of a transaction. */
   detail?: string | undefined;
-  /** From this note on, the process runs another release. */
+  /** Whether this event marks the moment from which the process runs another release. */
   readonly isReplacement?: boolean | undefined;
 }
 
@@ -56,7 +56,7 @@ export class World {
   readonly replacements = new Map<string, Program>();
   /** The process that last sent a message to each process, by the receiver's name. */
   readonly lastSenders = new Map<string, VirtualProcess>();
-  /** Whether points should have their `site`, which is too slow to find in every run. */
+  /** Whether to record each fault point's source line (`site`), which is too slow to do in every run. */
   needsSites = false;
   /** Lets the explorer see each point, and hold the work there until the promise resolves. */
   onPoint: ((process: VirtualProcess, point: FaultPoint) => Promise<void> | undefined) | undefined;
@@ -75,12 +75,13 @@ export class World {
   readonly #only: ReadonlySet<string> | undefined;
   readonly #visits = new Map<string, number>();
 
-  /** `only` has the keys of the faults to keep. */
+  /** If `only` is given, just the faults with those keys are injected. */
   constructor(seed: number, kinds: readonly FaultKind[], only?: ReadonlySet<string>) {
     this.universe = new Universe(seed, new Traffic(this).carry);
     this.scheduler = this.universe.scheduler;
     this.#only = only;
-    // Swarm testing: a run that leaves some kinds out reaches states that one with all of them does not.
+    // Swarm testing: a run that omits some kinds of fault reaches states that a run with all of them does
+    // not.
     const prng = new Prng(seed);
     const drawn = faultKinds.map((kind) => {
       const chance = prng.chance(0.5) ? 0.005 * 30 ** prng.fraction() : 0;
@@ -113,7 +114,8 @@ export class World {
     const key = `${place} ${visit}`;
     const random = new Prng(crc32(`${this.universe.seed} ${key}`));
 
-    // Reads are counted apart, because an application that polls would leave no faults for its commits.
+    // Reads have their own counter, because otherwise an application that polls would use up the faults
+    // before its commits got any.
     const group = point.startsWith('after reading') ? `${kind} read` : kind;
     const points = (this.#visits.get(group) ?? 0) + 1;
     this.#visits.set(group, points);
@@ -150,12 +152,12 @@ export class World {
       this.tell({ type: kind, from: process.name, text: site ? `${text} (${site})` : text, detail });
     }
     if (!process.isAlive) return undefined;
-    // Messages have random faults of their own.
+    // Outside requests get no random fault here, because faults are injected into their network messages.
     if (kind !== 'request') this.point(process, describePoint(point));
     return this.onPoint?.(process, point);
   }
 
-  /** Draws the fault in which a process loses its database while it commits to these tables. */
+  /** Decides at random whether a process loses its database connection while it commits to these tables. */
   strikesCommit({ name }: VirtualProcess, tables: readonly string[]): Fault | undefined {
     const what = `a commit to ${tables.join(', ')}`;
     return this.strikes('commit', name, what, () => `loses its database during ${what}`);
@@ -173,7 +175,7 @@ export class World {
     });
   }
 
-  /** Returns the failure that the explorer has chosen for the point just reached, once. */
+  /** Returns and clears the failure that the explorer has chosen for the point just reached. */
   takeForcedFailure(): World['forcedFailure'] {
     const failure = this.forcedFailure;
     this.forcedFailure = undefined;

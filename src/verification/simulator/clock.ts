@@ -5,7 +5,9 @@ import type { ProcessContext } from './world.ts';
 /** The correct wall-clock time at the start of every simulation: 2030-01-01. */
 export const epochMs = Date.UTC(2030, 0, 1);
 
-/** Timers never fire at the moment they are set, or a program that waits for time to pass would spin. */
+/**
+ * The minimum timer delay. With a delay of zero, a program that waits for time to pass would spin forever.
+ */
 const timerUsMin = 1;
 
 /**
@@ -95,7 +97,8 @@ export class SimulatedClock implements Clock {
     const waitMs = delayMs > 0 ? delayMs : 0;
 
     let dueMs = nowMs + waitMs;
-    // The sum may be rounded down, but a program that subtracts must never see less than the full delay.
+    // Floating-point addition may round down, so raise `dueMs` until a program that measures the elapsed time
+    // sees the full delay.
     while (dueMs - nowMs < waitMs) dueMs += dueMs * Number.EPSILON;
 
     if (dueMs < Number.POSITIVE_INFINITY) this.#arm(timer, dueMs, fire);

@@ -104,8 +104,8 @@ export class SimulatedHost implements Host, NetworkNode {
   }
 
   /**
-   * When the host was last down or paused, or its disk was full or failed an operation. It is the current
-   * time while that lasts.
+   * The last time at which the host was down or paused, or its disk was full or failed an operation. While
+   * that lasts, it is the current time.
    */
   get ailedMs(): number {
     if (!this.up || this.paused || this.#medium.full) return this.#nowMs;

@@ -145,7 +145,10 @@ export class FaultInjector {
     if (host !== undefined) this.#images.set(host.name, host.diskImage());
   }
 
-  /** Damage that only replication can repair is limited to a bounded number of hosts. */
+  /**
+   * Whether this host's disk may be damaged. Only replication can repair such damage, so the number of
+   * damaged hosts is limited.
+   */
   #mayDamage(host: SimulatedHost): boolean {
     return this.#damaged.has(host.name) || this.#damaged.size < this.#schedule.damagedHostsMax;
   }

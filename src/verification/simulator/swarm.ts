@@ -33,7 +33,7 @@ export interface SwarmOptions {
   readonly kinds?: readonly FaultKind[] | undefined;
   /** Hosts that may be down at once; 1 by default. */
   readonly downHostsMax?: number | undefined;
-  /** Hosts that corruption, wipe and restore may strike; 1 by default. */
+  /** The maximum number of hosts whose disks may be corrupted, wiped or restored; 1 by default. */
   readonly damagedHostsMax?: number | undefined;
 }
 
@@ -43,7 +43,8 @@ export interface SwarmOptions {
  */
 export function swarm(prng: Prng, options: SwarmOptions = {}): FaultProfile {
   const allowed = new Set<FaultKind>(options.kinds ?? faultKinds);
-  // Every kind is drawn, allowed or not, so that excluding one does not change the others.
+  // A random number is drawn for every kind, allowed or not, so that excluding one kind does not change the
+  // others.
   const chosen = new Set(faultKinds.filter((kind) => prng.chance(0.5) && allowed.has(kind)));
   const pick = (kind: FaultKind, least: number, most: number): number => {
     const drawn = least + (most - least) * prng.fraction();

@@ -10,7 +10,7 @@ export class TraceHash {
 
   word(word: number): void {
     const low = (this.#low ^ word) >>> 0;
-    // The prime is 2^40 + 435: the product's high half gains low << 8 from the first term.
+    // The FNV prime is 2^40 + 435. Its first term adds `low << 8` to the high half of the product.
     const product = low * 435;
     this.#low = product >>> 0;
     this.#high = (Math.imul(this.#high, 435) + Math.floor(product / 0x1_0000_0000) + (low << 8)) >>> 0;

@@ -3,10 +3,10 @@ import type { Patches } from './patch.ts';
 
 const loopback = '127.0.0.1';
 
-/** The queries that are answered. nodemailer asks them before it connects. */
+/** The DNS queries that the simulation answers. Nodemailer makes them before it connects. */
 export const addressQueries: readonly string[] = ['resolve4', 'resolve6'];
 
-/** Every name has one address, which is loopback. */
+/** Resolves every host name to the loopback address. */
 export function virtualizeDns(patches: Patches): void {
   const found = { address: loopback, family: 4 };
   patches.replace(dns.promises, 'lookup', () => async (_host, options) => (options?.all ? [found] : found));

@@ -9,7 +9,10 @@ const socket = ['used the real network', 'use TCP, with a stand-in in `externals
 const file = ['used the real file system', 'keep data in the database'] as const;
 const program = ['started a process', 'replace it with a service or a stand-in in `externals`'] as const;
 
-/** By the type of Node's asynchronous resource: what happened, and what to do instead. */
+/**
+ * For each type of async resource that would leave the simulation: a description of what happened, and what
+ * to do instead.
+ */
 export const escapes: Readonly<Record<string, readonly [string, string]>> = {
   TCPWRAP: socket,
   TCPSERVERWRAP: socket,

@@ -35,7 +35,10 @@ export function withOwnDispatcher(
   return { ...module, ...functions, default: { ...(module.default as object), ...functions } };
 }
 
-/** Keeps the connection pools and timers that HTTP clients share program-wide apart for each process. */
+/**
+ * Gives each simulated process its own HTTP connection pools and timers, which clients would otherwise share
+ * globally.
+ */
 export function patchHttpClients(patches: Patches): void {
   patches.replace(
     http.Agent.prototype,
@@ -56,7 +59,8 @@ export function patchHttpClients(patches: Patches): void {
     name === 'dispatch' ? dispatch : Reflect.get(target, name);
   setGlobalDispatcher(new Proxy(real, { get }));
   patches.onUndo(() => setGlobalDispatcher(real));
-  // The connection is opened later, when the caller's line is no longer on the stack.
+  // Check the address now, because the connection is opened later, when the caller's line is no longer on the
+  // stack.
   patches.replace(globalThis, 'fetch', (process, fetch) => async (input, init) => {
     const url = URL.parse(input instanceof Request ? input.url : String(input));
     if (url?.protocol.startsWith('http') && init?.dispatcher === undefined)
@@ -64,7 +68,7 @@ export function patchHttpClients(patches: Patches): void {
     return fetch(input, init);
   });
 
-  // undici drives all its timeouts from one timer.
+  // undici drives all its timeouts from one shared timer, so they are replaced by ordinary timers.
   const timers = createRequire(import.meta.url)('undici/lib/util/timers.js');
   patches.replace(timers, 'setFastTimeout', () => setTimeout);
   patches.replace(timers, 'clearFastTimeout', () => clearTimeout);
@@ -72,9 +76,10 @@ export function patchHttpClients(patches: Patches): void {
   const onRequest = (message: unknown): void => {
     const { response } = message as { response: http.ServerResponse };
     const process = currentProcess();
-    // node:http caches the Date header for the whole program.
+    // Omit the Date header, because node:http caches it across all simulated processes.
     if (process !== undefined) response.sendDate = false;
-    // As behind a proxy, a client's next request may go to another instance.
+    // Disable keep-alive, so that a client's next request may go to another instance, as it would behind a
+    // proxy.
     if (process?.options.machine !== undefined) response.shouldKeepAlive = false;
   };
   subscribe('http.server.request.start', onRequest);

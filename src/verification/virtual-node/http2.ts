@@ -3,7 +3,8 @@ const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 export const startsHttp2 = (bytes: Buffer): boolean => bytes.subarray(0, preface.length).equals(preface);
 
 /**
- * Cuts what an HTTP/2 session has written into its frames (RFC 9113, 4.1). A preface stays with the first.
+ * Splits the output of an HTTP/2 session into frames (RFC 9113, 4.1). A connection preface stays attached to
+ * the first frame.
  */
 export function http2Frames(bytes: Buffer): Buffer[] {
   const frames: Buffer[] = [];

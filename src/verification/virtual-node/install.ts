@@ -65,7 +65,8 @@ function watchResources(patches: Patches): void {
     if (type === 'TickObject') scheduler.hasTicks = true;
     else if (type === 'Timeout') adoptTimeout(resource, thread);
     else if (type === 'Immediate' && !process.universe.isOver) adoptImmediate(resource, thread);
-    // A chain of immediates would outlive the simulation, and then reach the real network.
+    // Immediates are dropped once the simulation has closed, because a chain of them would outlive it and
+    // reach the real network.
     else if (type === 'Immediate' && process.universe.isClosed)
       Object.assign(resource, { _onImmediate() {} });
     else if (type === 'ZLIB') adoptZlib(resource, process);
@@ -93,7 +94,8 @@ function watchImports(patches: Patches): void {
     if (scheduler === undefined) return;
     importCount += 1;
     const { promise, resolve } = Promise.withResolvers<void>();
-    // A module that awaits a virtual timer at its top level would never finish.
+    // The wait for an import has a real-time limit, because a module that awaits a virtual timer at its top
+    // level would never finish loading.
     const timer = runIn(undefined, () => setTimeout(resolve, limits.importRealMsMax));
     pending.set(message as object, resolve);
     scheduler.hold(

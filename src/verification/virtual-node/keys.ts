@@ -113,7 +113,7 @@ function seededLike(process: VirtualProcess, key: KeyObject): KeyObject {
   return fromParts(jwk, parts);
 }
 
-/** The leading zero keeps it below the order of the curve. */
+/** The leading zero byte keeps the private scalar below the order of the curve. */
 const scalar = (process: VirtualProcess, size: number): Buffer => seededBytes(process, size).fill(0, 0, 1);
 
 /** Builds an RSA private key from seeded random numbers (RFC 8017, 3.2). */

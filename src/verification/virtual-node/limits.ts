@@ -3,9 +3,12 @@ export const virtualEpochMs = Date.UTC(2030, 0, 1);
 
 /** Bounds of virtual Node. Times are virtual unless they say otherwise. */
 export const limits = {
-  /** After this many immediates without time passing, each further one takes a millisecond. */
+  /**
+   * After this many `setImmediate` callbacks without virtual time passing, each further one takes a
+   * millisecond.
+   */
   immediatesMax: 1_000,
-  /** After this many readings of the clock without time passing, each further one takes `busyReadMs`. */
+  /** After this many clock reads without virtual time passing, each further one takes `busyReadMs`. */
   clockReadsMax: 10_000,
   busyReadMs: 0.1,
   /** The longest time that a task of the thread pool takes. */
@@ -19,7 +22,10 @@ export const limits = {
   addonRealMsMax: 20_000,
   /** Results of bcrypt and argon2 that are kept. */
   passwordHashesMax: 1_000,
-  /** Events between two turns of the real event loop, which keep the rest of the program alive. */
+  /**
+   * The number of simulated events after which the real event loop gets a turn, so that the rest of the
+   * program stays responsive.
+   */
   eventsPerTurn: 20_000,
   closeRoundsMax: 10,
 } as const;

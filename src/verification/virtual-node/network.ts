@@ -3,14 +3,14 @@ import { limits } from './limits.ts';
 import type { VirtualProcess } from './process.ts';
 import type { Scheduler } from './scheduler.ts';
 
-/** What happens to the bytes that one side of a connection has written in one event. */
+/** The delivery outcome of the bytes that one side of a connection has written in one event. */
 export type Fate =
   /** The bytes arrive at this time, but never before earlier bytes. */
   | { readonly arrivalMs: number }
   /** The connection breaks: the bytes are lost, and both sides see a reset at this time. */
   | { readonly resetMs: number };
 
-/** Decides on latency and faults. It is called for bytes, and with none for a handshake or a close. */
+/** Decides the latency and faults of a transmission. `bytes` is undefined for a handshake or a close. */
 export type Carry = (from: Endpoint, bytes: Buffer | undefined) => Fate;
 
 export interface Receiver {
@@ -35,12 +35,16 @@ const isLoopback = (host: string): boolean =>
 const keyOf = ({ host, port }: Address): string => `${isLoopback(host) ? '' : host.toLowerCase()}:${port}`;
 
 /**
- * TCP between simulated processes. They share loopback, as under `holdfast up`; stand-ins have host names.
+ * TCP between simulated processes. They share loopback, as under `holdfast up`. Mocks of outside APIs have
+ * host names.
  */
 export class VirtualNetwork {
   readonly scheduler: Scheduler;
   readonly carry: Carry;
-  /** An address without a listener is known, and refuses connections. Any other is outside the simulation. */
+  /**
+   * The listeners by address. An address that maps to undefined refuses connections, and a missing one is
+   * outside the simulation.
+   */
   readonly #listeners = new Map<string, Listener | undefined>();
   readonly #aliases = new Map<string, () => Address | undefined>();
   /** May supply a listener for an address that is not known. */
@@ -137,8 +141,8 @@ export class Endpoint {
   #hasEnded = false;
   #isBroken = false;
   /**
-   * On a real socket, Node runs the ticks of each HTTP/2 frame before it reads the next, which puts a
-   * stream's `response` before its `data`. Here each frame must be an event of its own for that.
+   * On a real socket, Node drains the `nextTick` queue after each HTTP/2 frame, so a stream emits `response`
+   * before `data`. To keep that order, each frame is delivered here as a separate event.
    */
   #isHttp2 = false;
   #written: Buffer[] = [];

@@ -13,13 +13,19 @@ import { currentThread, runIn, type Thread } from './process.ts';
 
 const ipv4 = { family: 'IPv4', netmask: '255.0.0.0', mac: '00:00:00:00:00:00' } as const;
 
-/** Nodemailer, for one, resolves no name on a machine that has only loopback. */
+/**
+ * Includes a non-loopback interface, because Nodemailer, for example, resolves no host names on a machine
+ * that has only loopback.
+ */
 const networkInterfaces = {
   lo: [{ ...ipv4, address: '127.0.0.1', cidr: '127.0.0.1/8', internal: true }],
   eth0: [{ ...ipv4, address: '10.0.0.2', cidr: '10.0.0.2/8', internal: false }],
 };
 
-/** Unwinds the code that called `process.exit`. Nothing reports it, because its thread has ended. */
+/**
+ * Thrown to unwind the stack of code that called `process.exit`. It is never reported, because its thread has
+ * ended.
+ */
 class Exited extends Error {}
 
 /** Gives each simulated process its own environment, exit, parent channel and uncaught errors. */
@@ -30,7 +36,7 @@ export function patchProcess(patches: Patches): void {
       const thread = currentThread();
       return (thread && read(thread)) ?? real;
     };
-    // The program may assign it meanwhile.
+    // Restore the real value on undo, because the program may have assigned this property in the meantime.
     patches.onUndo(() => Reflect.set(process, name, real));
     const set = (value: unknown): void => {
       const thread = currentThread();
@@ -74,7 +80,8 @@ export function patchProcess(patches: Patches): void {
     );
     return true;
   });
-  // A test runner may send these elsewhere, with timers and sockets of its own.
+  // Run these outside the simulation, because a test runner may forward their output using its own timers and
+  // sockets.
   const outside = (_: unknown, original: AnyFunction): AnyFunction =>
     function (...args) {
       return runIn(undefined, () => original.apply(this, args));
@@ -89,7 +96,8 @@ export function patchProcess(patches: Patches): void {
 
 /** Computation takes no virtual time, so the event loop is always idle, and no server sheds load. */
 function patchEventLoopReadings(patches: Patches): void {
-  // These observers would measure the real process, and keep the simulated one in memory.
+  // These observers are disabled, because they would measure the real process and keep the simulated one in
+  // memory.
   patches.replace(perfHooks.PerformanceObserver.prototype, 'observe', () => () => {});
   patches.replace(perfHooks, 'monitorEventLoopDelay', () => () => {
     // The mean of an empty histogram is NaN, which @fastify/under-pressure takes for a blocked loop.

@@ -13,7 +13,7 @@ export interface Machine {
   workingFolder: string;
   /** Whatever the program writes goes here. */
   readonly scratchFolder: string;
-  /** Others reach the port under the name of the process. */
+  /** Called when the program listens on a port. Other processes reach that port under this process's name. */
   onListen(port: number): void;
 }
 
@@ -52,7 +52,7 @@ export const currentProcess = (): VirtualProcess | undefined => threads.getStore
 /** Runs `work`, and everything that it starts, in `thread`; or outside the simulation. */
 export const runIn = <T>(thread: Thread | undefined, work: () => T): T => threads.run(thread, work);
 
-/** Does what `AsyncLocalStorage.snapshot` does, at a fraction of its cost. */
+/** A cheaper equivalent of `AsyncLocalStorage.snapshot`. */
 export function captureContext(): <A extends unknown[], R>(work: (...args: A) => R, ...args: A) => R {
   const resource = new AsyncResource('Context');
   return (work, ...args) => resource.runInAsyncScope(work, undefined, ...args);
@@ -78,7 +78,7 @@ export class VirtualProcess implements Thread {
   lastSentMs = 0;
   /** Whether a connection that it opened has been reset. */
   hasLostConnection = false;
-  /** HTTP/2 is native code that uses the real event loop. */
+  /** Whether the process uses HTTP/2, whose native code needs turns of the real event loop. */
   usesHttp2 = false;
   /** Counts the earlier processes of the same name, so that each draws other random numbers. */
   readonly #incarnation: number;
@@ -98,7 +98,10 @@ export class VirtualProcess implements Thread {
     this.timeOriginMs = universe.epochMs + this.#startedMs;
   }
 
-  /** Each purpose has its own stream, so that a library's pool of random bytes disturbs no other. */
+  /**
+   * Returns the random stream for a purpose. Each has its own, so that a library that pre-fills a pool of
+   * random bytes does not affect the others.
+   */
   random(purpose: string): Prng {
     let stream = this.#streams.get(purpose);
     if (stream === undefined) {
@@ -125,7 +128,8 @@ export class VirtualProcess implements Thread {
     } catch (error) {
       this.uncaught(error, thread);
     }
-    // Node reports an unhandled rejection, which a program may act on, only when a turn ends.
+    // Request a real event loop turn, because only then does Node report an unhandled rejection, which a
+    // program may act on.
     if (this.usesHttp2 || this.options.machine !== undefined) this.universe.scheduler.needsTurn = true;
   }
 
@@ -205,7 +209,7 @@ export class VirtualProcess implements Thread {
     for (const listener of this.onCrash) listener();
   }
 
-  /** A loop that waits for the clock must end, so time passes in it. */
+  /** Repeated reads advance the clock, so that a busy-wait loop terminates. */
   #readClock(): number {
     const { scheduler } = this.universe;
     if (++scheduler.clockReads > limits.clockReadsMax) scheduler.nowMs += limits.busyReadMs;

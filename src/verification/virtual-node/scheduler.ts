@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
 interface Event {
   readonly atMs: number;
   readonly sequence: number;
-  /** Real work that the event starts or waits for is returned as a promise. */
+  /** Runs the event. If it starts or waits for real asynchronous work, it returns a promise for that work. */
   readonly run: () => unknown;
 }
 
@@ -88,7 +88,10 @@ export class Scheduler {
     return isSettled ? { value: await promise } : undefined;
   }
 
-  /** A tick that a microtask queues runs after all microtasks, and after all earlier ticks. */
+  /**
+   * A `nextTick` callback that is queued from a microtask runs after all microtasks, and after all earlier
+   * `nextTick` callbacks.
+   */
   readonly #continue = (): void => {
     this.hasTicks = false;
     void resolved.then(this.#queueStep);

@@ -52,7 +52,7 @@ export function patchSockets(patches: Patches): void {
         return leave(process, 'wrote to a real connection', 'connect when the service starts');
       },
   );
-  // Nothing is encrypted: the other side is a stand-in, which speaks plain HTTP/1.1.
+  // Nothing is encrypted, because the other side is a mock that speaks plain HTTP/1.1.
   patches.replace(tls, 'connect', (process) => (...args) => {
     const [given, onConnect] = normalize(args);
     const options = { ...given, ...args.findLast((arg) => typeof arg === 'object') };
@@ -94,7 +94,7 @@ function normalize(args: unknown[]): [Target, AnyFunction | undefined] {
   return [options, callback ?? undefined];
 }
 
-/** Ends the run unless a simulated process or a stand-in has the address. */
+/** Ends the run unless the address belongs to a simulated process or a mock. */
 export function requireKnown(process: VirtualProcess, address: Address): void {
   const { network } = process.universe;
   if (network.knows(network.seenFrom(process, address))) return;
@@ -192,7 +192,7 @@ function virtualize(process: VirtualProcess, socket: NodeSocket): (endpoint: End
     getpeername: nameOf(() => endpoint?.peer.port),
     readStart: () => endpoint?.resume() ?? 0,
     readStop: () => endpoint?.pause() ?? 0,
-    // 1 tells Node that the shutdown is complete.
+    // The return value 1 tells Node that the shutdown has already completed.
     shutdown: () => endpoint?.end() ?? 1,
     close(done?: () => void) {
       endpoint?.close();
@@ -221,7 +221,8 @@ function virtualize(process: VirtualProcess, socket: NodeSocket): (endpoint: End
     endpoint?.close('reset');
     return socket.destroy() as never;
   };
-  // An open socket keeps its HTTP parser, and with it the whole process, in memory.
+  // Sockets are cleaned up after the run, because an open one keeps its HTTP parser, and with it the whole
+  // simulated process, in memory.
   process.universe.cleanUps.push(() => {
     if (socket.destroyed) return;
     runIn(thread, () => socket.on('error', () => {}).destroy());

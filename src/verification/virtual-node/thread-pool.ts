@@ -32,7 +32,7 @@ interface ZlibHandle {
   writeSync: AnyFunction;
 }
 
-/** Each write is done synchronously, at a later event. */
+/** Takes over a zlib stream. Each write is executed synchronously, in a later simulated event. */
 export function adoptZlib(resource: object, process: VirtualProcess): void {
   const handle = resource as ZlibHandle;
   const { init } = handle;

@@ -10,7 +10,7 @@ import { captureContext, type Thread } from './process.ts';
 const arm = Symbol('arm');
 
 interface NodeTimeout extends NodeJS.Timeout {
-  /** Unset once it is cleared. */
+  /** The timer's callback. Node unsets it when the timer is cleared. */
   _onTimeout: AnyFunction;
   _timerArgs: unknown[] | undefined;
   _idleTimeout: number;
@@ -31,7 +31,8 @@ clearTimeout(sample);
 const { refresh } = sample;
 
 export function patchTimers(patches: Patches): void {
-  // Node keeps such a signal, and so its listeners and their process, in memory until it aborts.
+  // Node keeps a signal from `AbortSignal.timeout` or `AbortSignal.any` in memory until it aborts, and with
+  // it its listeners and their simulated process.
   for (const name of ['timeout', 'any']) {
     patches.replace(AbortSignal, name, (process, make) => (argument) => {
       const signal: AbortSignal = make.call(AbortSignal, argument);
@@ -57,7 +58,7 @@ export function adoptTimeout(resource: object, thread: Thread): void {
   const { process } = thread;
   const { name } = timeout._onTimeout;
 
-  // This timer expires the Date header that node:http caches for the whole program.
+  // Leave this timer alone: it expires the Date header that node:http caches for the whole program.
   if (name === 'resetCache') return;
 
   const delayMs = timeout._idleTimeout;
@@ -69,7 +70,7 @@ export function adoptTimeout(resource: object, thread: Thread): void {
     clearTimeout(timeout);
   });
 
-  // node:http measures the age of incomplete requests in real time.
+  // Leave this timer alone: node:http uses it to measure the age of incomplete requests in real time.
   if (name === 'bound checkConnections') return;
 
   const inContext = captureContext();
@@ -97,7 +98,7 @@ export function adoptImmediate(resource: object, thread: Thread): void {
   const inContext = captureContext();
   const run = (): void => inContext(() => callback.apply(immediate, immediate._argv ?? []));
   let hasFired = false;
-  // The real event loop calls this only if native code made the immediate during one of its turns.
+  // The real event loop calls this only if native code created the immediate during a real turn.
   const fire = (): void => {
     if (hasFired || !immediate._onImmediate) return;
     hasFired = true;

@@ -11,7 +11,7 @@ export class Universe {
   readonly network: VirtualNetwork;
   /** The wall clock at virtual time 0. */
   epochMs: number = virtualEpochMs;
-  /** Release real resources when the run has ended. */
+  /** Callbacks that release real resources when the run has ended. */
   readonly cleanUps: (() => void)[] = [];
   isOver = false;
   /** Whether the run has ended. Its sockets are closed, so none of its code may run again. */
@@ -24,7 +24,8 @@ export class Universe {
     this.seed = seed;
     this.network = new VirtualNetwork(this.scheduler, carry);
 
-    // A package that replaces these would keep its process in memory.
+    // These are restored after the run, because a package that replaces them would keep its simulated process
+    // in memory.
     const { prepareStackTrace, stackTraceLimit } = Error;
     this.cleanUps.push(() => Object.assign(Error, { prepareStackTrace, stackTraceLimit }));
   }

@@ -1,4 +1,7 @@
-/** A spreadsheet runs a cell that starts like this as a formula. A leading apostrophe keeps it text. */
+/**
+ * Matches the start of a cell that a spreadsheet would evaluate as a formula. A leading apostrophe prevents
+ * that.
+ */
 export const formulaStart = /^(\s*[=+\-@]|[\t\r\n])/;
 
 /** Makes the response a file of RFC 4180, with a header line. Null is an empty cell. */

@@ -20,7 +20,7 @@ export class Etl {
   readonly #extractors: readonly Extractor[];
   readonly #closing = new AbortController();
   readonly #loop: Promise<void>;
-  /** The run that has not begun yet, which all requests until then share. */
+  /** The next queued run. All requests that arrive before it starts share it. */
   #next: (PromiseWithResolvers<EtlRunResult> & { rebuilds: boolean }) | undefined;
   #wake = (): void => {};
   #rebuildShare: number | undefined;
@@ -63,7 +63,10 @@ export class Etl {
     return this.#loop;
   }
 
-  /** The loop that starts all runs. None starts inside a request, whose deadline its calls would inherit. */
+  /**
+   * The loop that starts all runs. They do not start inside a request, because their calls would inherit its
+   * deadline.
+   */
   async #repeat(): Promise<void> {
     const { log } = this.#context;
     while (!this.#closing.signal.aborted) {

@@ -29,7 +29,7 @@ const noMetrics = {
   median_response_s: null,
 } as BarberMetrics;
 
-/** The time up to which all sources are loaded, or null if one never was. */
+/** Returns the time up to which all sources are loaded, or null if a source has never been loaded. */
 export function loadedUpTo(loaded: readonly (Pick<Checkpoint, 'asOfMs'> | undefined)[]): string | null {
   const atMs = Math.min(...loaded.map((each) => each?.asOfMs ?? 0));
   return atMs === 0 ? null : new Date(atMs).toISOString();

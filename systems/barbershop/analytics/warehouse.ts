@@ -67,7 +67,9 @@ class Lane {
   }
 }
 
-/** The DuckDB file. Loads, reports and exports each have a connection, so none waits for another kind. */
+/**
+ * The DuckDB file. Loads, reports and exports use separate connections, so that they do not block each other.
+ */
 export class Warehouse {
   readonly file: string;
   readonly reports: Lane;

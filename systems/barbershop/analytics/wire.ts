@@ -41,7 +41,10 @@ export interface ExportPage<Name extends SourceTableName = SourceTableName> {
 export const exportPath = '/_holdfast/export';
 export const etlPath = '/_holdfast/etl';
 
-/** Facts come before their dimensions, so that an export made during a load has no dangling reference. */
+/**
+ * Fact tables are exported before dimension tables, so that an export made during a load has no dangling
+ * reference.
+ */
 export const exportedTables = ['fact_message', 'fact_appointment', 'dim_chat', 'dim_barber'] as const;
 export const exportFormats = ['parquet', 'csv'] as const;
 

@@ -47,7 +47,8 @@ export class Accounts {
     if (passwords.isOutdated(account.password)) {
       await users.rehash(account, await passwords.hash(normalizeUnicode(password)));
     }
-    // Use the session that was read with this password, so that a concurrent change revokes the token.
+    // The token uses the session number that was read with this password, so that a concurrent password
+    // change revokes it.
     return { user: account.user, token: await this.#tokenOf(account.user, this.#nowS) };
   }
 

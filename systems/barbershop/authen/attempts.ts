@@ -64,7 +64,7 @@ export class SignInAttempts {
     const nowMs = this.#nowMs;
     const first = { count: Math.max(change, 0), ends_at_ms: nowMs + limits.attemptsWindowMs };
     const isOver = sql`sign_in_attempts.ends_at_ms <= ${nowMs}`;
-    // The sum is negative if a refund's attempt was counted in the previous window.
+    // The sum can be negative, if a refunded attempt was counted in the previous window.
     const sum = sql`sign_in_attempts.count + ${change}`;
     return this.#database
       .insertInto('sign_in_attempts')

@@ -29,7 +29,8 @@ export async function openAuthen(
   await users.fillKeys();
   const identities = openIdentities(context, {
     claimed: (id) => users.find(id),
-    // The database decides, so an ended session is rejected at once, even if a gateway still accepts it.
+    // Look the user up in the database, so that an ended session is rejected at once, even if a gateway still
+    // accepts it.
     holder: ({ id }) => users.find(id),
     keys: async () => keys.publicKeys,
   });

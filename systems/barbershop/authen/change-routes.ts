@@ -16,7 +16,8 @@ export function changeRoutes(
   onDrain(() => draining.abort());
 
   async function* respond(after: number): AsyncGenerator<string> {
-    // Sends the headers at once, because callers estimate this instance's latency from them.
+    // Yielding a newline sends the headers at once, which matters because callers estimate this instance's
+    // latency from them.
     yield '\n';
     yield JSON.stringify(await changes.next(after, draining.signal));
   }

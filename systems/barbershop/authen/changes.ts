@@ -56,7 +56,7 @@ export class UserChangeFeed {
   async next(after: number, signal: AbortSignal): Promise<readonly ChangedUser[]> {
     const endMs = this.#clock.nowMs() + limits.changesWaitMs;
     for (;;) {
-      // Taken before the query, so that a change during the query cancels the wait.
+      // The signal is captured before the query, so that a change during the query cancels the wait.
       const end = AbortSignal.any([signal, this.#noted.signal]);
       const changed = await this.#since(after);
       if (changed.length > 0 || signal.aborted || this.#clock.nowMs() >= endMs) return changed;

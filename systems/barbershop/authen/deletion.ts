@@ -7,7 +7,10 @@ import { eraseUser } from './users.ts';
 
 type Context = ActionContext<Deletion, Tables>;
 
-/** Authen's part in both kinds of account deletion. `announce` revokes the tokens of an erased user. */
+/**
+ * The authen service's actions for both kinds of account deletion. `announce` revokes the tokens of an erased
+ * user.
+ */
 export function deletionActions(
   clock: Clock,
   announce: (userId: number) => Promise<void>,

@@ -10,7 +10,7 @@ export const limits = {
   nameLengthMax: 16,
   /** Users in one response. `?after=<id>` returns the next page. */
   usersListedMax: 10_000,
-  /** Rows that get their username key in one statement. */
+  /** The maximum rows whose username key is backfilled in one statement. */
   keysFilledMax: 200,
 
   /** The cost of a password hash. Changing it is safe: a password is rehashed at the next sign-in. */
@@ -18,7 +18,10 @@ export const limits = {
 
   /** The window in which failed sign-ins are counted. Beyond a limit, sign-ins are refused until it ends. */
   attemptsWindowMs: 10 * 60_000,
-  /** Attempts per address and account, so that another client cannot use them to lock the owner out. */
+  /**
+   * Attempts per pair of address and account. Counting per address keeps another client from locking the
+   * owner out.
+   */
   attemptsAtAccountMax: 20,
   /** Attempts per address, across all accounts. */
   attemptsOfAddressMax: 200,

@@ -46,7 +46,8 @@ export const migrations: Migrations<Tables> = [
   // The latest change of each user, including deletions. Times are unique and increase with each change.
   ['CREATE TABLE changes (user_id INTEGER PRIMARY KEY, at_ms BIGINT NOT NULL UNIQUE)'],
   [
-    // The actual wall-clock time. `at_ms` only increases, so it stays ahead after a forward clock jump.
+    // `until_ms` is the actual wall-clock time. `at_ms` never decreases, so it stays ahead of the clock after
+    // a forward jump.
     'ALTER TABLE changes ADD COLUMN until_ms BIGINT NOT NULL DEFAULT 0',
     'UPDATE changes SET until_ms = at_ms',
   ],

@@ -63,7 +63,8 @@ export class Users {
           .select([...columns, 'password'])
           .where('username_key', '=', key)
           .execute();
-        // A hash has a random salt, so a row with this hash is from an earlier attempt of this sign-up.
+        // Each hash has a random salt, so a row with this exact hash was written by an earlier attempt of
+        // this same sign-up.
         if (holders.length > 0)
           return holders.map(accountIn).find((each) => each.password === password)?.user;
         const added = await tx
@@ -110,7 +111,7 @@ export class Users {
       .executeTakeFirst();
   }
 
-  /** Lists the users who are not deactivated by id, starting after the given one. */
+  /** Lists active users in id order, starting after the given id. */
   list(after: number, userType?: UserType): Promise<readonly User[]> {
     const all = this.#database
       .replica()
@@ -187,7 +188,7 @@ export class Users {
 
   /** Returns undefined unless the user is an employee. */
   rate(id: number, tenths: number): Promise<User | undefined> {
-    // The row lock suffices: it keeps the events in the same order as the ratings.
+    // A row lock is enough here, because it keeps the events in the same order as the rating updates.
     const transaction = this.#database.transaction().setIsolationLevel('read committed');
     return transaction.execute(async (tx) => {
       const rated = await tx

@@ -17,7 +17,7 @@ export interface DeletionDependencies {
   readonly clock: Clock;
 }
 
-/** Booking's part in both kinds of account deletion. */
+/** The booking service's actions for both kinds of account deletion. */
 export function deletionActions(parts: DeletionDependencies): Record<string, Action<Deletion, Tables>> {
   return {
     'delete-account': {
@@ -50,7 +50,7 @@ export function deletionActions(parts: DeletionDependencies): Record<string, Act
   };
 }
 
-/** Cancels what is upcoming, and removes all that booking has of the user. */
+/** Cancels the user's upcoming appointments, and removes all of booking's data about the user. */
 export async function eraseUser(
   tx: BookingTransaction,
   userId: number,

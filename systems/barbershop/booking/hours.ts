@@ -49,7 +49,7 @@ export function slotAt(hours: Hours, atMs: number): Slot | undefined {
   return slotsOn(hours, date).find(({ startsAtMs }) => startsAtMs === atMs);
 }
 
-/** `2027-03-28 09:30` */
+/** Formats an instant as local time in the zone, such as `2027-03-28 09:30`. */
 export function wallTimeOf(zone: string, atMs: number): string {
   return new Date(atMs + offsetMs(zone, atMs)).toISOString().slice(0, -8).replace('T', ' ');
 }
@@ -63,7 +63,10 @@ function instantOf(zone: string, wallMs: number): number {
   return atMs;
 }
 
-/** By lower-case zone, of which there are a few thousand at most. Creating one is slow. */
+/**
+ * Formatters are cached by lower-case zone name, because creating one is slow. There are a few thousand zones
+ * at most.
+ */
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 function offsetMs(zone: string, atMs: number): number {

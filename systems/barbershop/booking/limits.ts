@@ -5,7 +5,7 @@ export const limits = {
   /** How long a barber has to confirm. */
   confirmS: 86_400,
   confirmSMax: 365 * 86_400,
-  /** How long the response to a booking waits for its notice in the chat. */
+  /** How long the response to a booking waits for the booking's notice to be posted in the chat. */
   noticeWaitMs: 500,
   /** How long before an appointment its customer is reminded. */
   reminderMs: 86_400_000,

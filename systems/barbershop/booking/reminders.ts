@@ -22,8 +22,8 @@ export const cancelReminder = (tx: BookingTransaction, { id }: Appointment): Pro
   tx.cancelJob(ReminderJob, `${id}`);
 
 /**
- * Sends a reminder. It rereads the appointment first, because neither a deletion nor an earlier release
- * cancels the job.
+ * Sends a reminder. It rereads the appointment first, because the job is not cancelled when the appointment
+ * is deleted, or changed by an older release.
  */
 export async function sendReminder(
   tx: BookingTransaction,

@@ -41,7 +41,8 @@ export const migrations: Migrations<Tables> = [
       transaction_id TEXT NOT NULL,
       PRIMARY KEY (user_id, transaction_id)
     )`,
-    // Tombstones: a request that was authorized before a deletion may write after it.
+    // Tombstones of erased users, because a request that was authorized before a deletion may try to write
+    // after it.
     'CREATE TABLE erased_users (user_id INTEGER PRIMARY KEY)',
   ],
 ];

@@ -9,7 +9,7 @@ import type { Tickets } from './tickets.ts';
 export interface AdmittedMember {
   readonly chat: Chat;
   readonly person: Person;
-  /** Messages up to this one are known to the client. */
+  /** The client already has the messages up to this sequence number. */
   readonly seq: number;
   /** The client wants presence, typing and read events, which older clients do not. */
   readonly isLive: boolean;
@@ -61,7 +61,9 @@ async function holderOf(
 const unauthorized = (): HoldfastError =>
   new HoldfastError('permission_denied', 'This is an unauthorized access attempt.');
 
-/** Browsers say which page opens a WebSocket, and let any page open one to anywhere (RFC 6455, 10.2). */
+/**
+ * Checks the `Origin` header, because browsers let any page open a WebSocket to any host (RFC 6455, 10.2).
+ */
 function isOwnPage({ origin, host, ...headers }: IncomingHttpHeaders): boolean {
   if (origin === undefined) return true;
   const own = String(headers['x-forwarded-host'] ?? host).toLowerCase();

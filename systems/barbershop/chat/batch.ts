@@ -6,7 +6,7 @@ import { messageFrame, textFrame } from './wire.ts';
 export class EncodedMessageBatch {
   readonly lastSeq: number;
   readonly #frames: readonly Buffer[];
-  /** Caches the last request, because most members are at the same position. */
+  /** Caches the result of the last call, because most members are at the same position. */
   #skipped = -1;
   #bytes: Buffer = Buffer.alloc(0);
 

@@ -19,7 +19,10 @@ export function withDuplicatedMessages({ socket, stream }: Connection): Connecti
   };
 }
 
-/** For `holdfast up --break early-commit`: the change is applied with the vote, and stays after an abort. */
+/**
+ * For `holdfast up --break early-commit`: the change is applied when the participant votes, and so survives
+ * an abort.
+ */
 export const withEarlyCommitBug = <Input, Tables>(
   action: Action<Input, Tables>,
 ): Action<Input, Tables> => ({

@@ -83,7 +83,7 @@ export async function openChat(context: ChatStartContext, environment: ChatEnvir
     identities,
     peers,
     sockets,
-    /** Following users publishes events, so call this after `start`. */
+    /** Call this after `start`, because following user changes publishes events. */
     async followUsers() {
       userChanges = await followUsers({ changedUsers, peers, sessions }, context);
     },

@@ -30,7 +30,10 @@ export const chatColumns = [
   'employee_read as employeeRead',
 ] as const;
 
-/** The chats in the database, except the hidden ones. Each call waits for prepared deletions of members. */
+/**
+ * The chats in the database, except hidden ones. Each call first waits for the outcome of any prepared
+ * transaction that deletes a member.
+ */
 export class Chats {
   readonly #database: Database<Tables>;
   readonly #random: Random;
@@ -65,7 +68,7 @@ export class Chats {
     return (await this.#read(this.#all().where('identifier', '=', identifier)))[0];
   }
 
-  /** Lists the chats of all users or of one by id, starting after the given id. */
+  /** Lists the chats of all users, or of one user, in id order, starting after the given id. */
   list(after: number, userId?: number): Promise<readonly Chat[]> {
     const all = this.#all().where('id', '>', after).orderBy('id').limit(limits.chatsListedMax);
     return this.#read(userId === undefined ? all : all.where(hasMember(userId)));
@@ -116,7 +119,7 @@ export async function addChat(
 }
 
 export async function removeChat(tx: Transaction<Tables>, id: number): Promise<boolean> {
-  // The chat's row goes first: its lock waits for a transaction that is adding a message.
+  // Delete the chat's row first, so that its row lock waits for any transaction that is adding a message.
   const chat = await tx.deleteFrom('chats').where('id', '=', id).returning(chatColumns).executeTakeFirst();
   const rows = await tx
     .deleteFrom('messages')
@@ -126,7 +129,7 @@ export async function removeChat(tx: Transaction<Tables>, id: number): Promise<b
   await tx.deleteFrom('tickets').where('chat_id', '=', id).execute();
   if (chat === undefined) return false;
 
-  // User 0 is the sender of notices.
+  // Notices are left out. Their sender is user 0.
   const typed = rows.filter((row) => row.user_id !== 0).sort((one, other) => one.seq - other.seq);
   const { customerId, employeeId } = chat;
   do {

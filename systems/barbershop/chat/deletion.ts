@@ -6,7 +6,7 @@ import type { Tables } from './schema.ts';
 
 type Context = ActionContext<Deletion, Tables>;
 
-/** Chat's part in both kinds of account deletion. `end` closes the connections to a chat. */
+/** The chat service's actions for both kinds of account deletion. `end` closes the connections to a chat. */
 export function deletionActions(
   end: (chatId: number) => void,
 ): Record<'delete-account' | 'hide-chats' | 'erase-chats', Action<Deletion, Tables>> {
@@ -38,7 +38,10 @@ export function deletionActions(
   };
 }
 
-/** Removes the user's chats, returns their ids, and leaves a tombstone for new chats and the cache. */
+/**
+ * Removes the user's chats and returns their ids. It leaves a tombstone, which is checked when a chat is
+ * created and by the user cache.
+ */
 export async function eraseUser(tx: Transaction<Tables>, userId: number): Promise<number[]> {
   // `at_ms` is the cursor into authen's user changes, so this write must not advance it.
   await sql`INSERT INTO changed_users (user_id, session, at_ms) VALUES (${userId}, NULL, 0)

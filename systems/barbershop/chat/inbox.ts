@@ -16,7 +16,10 @@ interface Waiting {
   readonly fail: (error: unknown) => void;
 }
 
-/** Without messages it means that the chat may have new ones, which have to be read. */
+/**
+ * Called after messages are stored. An empty list means that the chat may have new messages, which must be
+ * read from the database.
+ */
 export type OnStored = (chatId: number, messages: readonly Message[]) => void;
 
 /**
@@ -31,7 +34,9 @@ export class MessageWriteBatcher {
   readonly #waiting: Waiting[] = [];
   /** The write loop, which runs while messages are waiting. */
   #storing: Promise<void> | undefined;
-  /** By chat, the messages that wait for the outcome of a deletion. Other chats go on meanwhile. */
+  /**
+   * The messages that wait for the outcome of an account deletion, by chat. Other chats continue meanwhile.
+   */
   readonly #held = new Map<number, Waiting[]>();
 
   constructor(messages: Messages, clock: Clock, onStored: OnStored) {
@@ -87,7 +92,7 @@ export class MessageWriteBatcher {
       for (const { fail } of batch) fail(unknown ?? error);
       return;
     }
-    // Lets the waiters for a verdict run first, so that receipts keep the order of the messages.
+    // Yield so that callers that already have a result run first, which keeps receipts in message order.
     await Promise.resolve();
     for (const [chatId, messages] of stored) this.#onStored(chatId, messages);
   }
@@ -110,7 +115,10 @@ export class MessageWriteBatcher {
     });
   }
 
-  /** Takes the next batch. Messages of a held chat join the held ones, so that none overtakes another. */
+  /**
+   * Takes the next batch. If a chat is waiting for a deletion's outcome, its new messages are queued behind
+   * the waiting ones, to keep their order.
+   */
   #nextBatch(): Waiting[] {
     return this.#waiting.splice(0, limits.messagesStoredMax).filter((waiting) => {
       const held = this.#held.get(waiting.post.chatId);
@@ -120,8 +128,8 @@ export class MessageWriteBatcher {
   }
 
   /**
-   * A post with an id can safely be stored again. For one without, the sender learns that the outcome is
-   * unknown.
+   * Handles a batch whose outcome is unknown. A post with an id can safely be stored again. The sender of a
+   * post without one is told that the outcome is unknown.
    */
   async #resolve(batch: readonly Waiting[], unknown: unknown): Promise<void> {
     for (const { post, fail } of batch) if (post.clientId === undefined) fail(unknown);

@@ -1,7 +1,7 @@
 /** Bounds and times of chat. */
 export const limits = {
   port: 8210,
-  /** No request needs a body. */
+  /** The body limit is small, because no request needs a body. */
   bodyBytesMax: 16 * 1024,
   /** Chats in one response. `?after=<id>` returns the next page. */
   chatsListedMax: 10_000,
@@ -22,7 +22,7 @@ export const limits = {
   userKeptMs: 3_600_000,
   /** Maximum number of Redis URLs in USER_CACHE. */
   redisShardsMax: 64,
-  /** A long poll at authen sends data more often than this. */
+  /** The silence timeout of a long poll to authen, which always sends data more often than this. */
   authenSilenceMs: 4_000,
 
   ticketBytes: 32,
@@ -30,10 +30,13 @@ export const limits = {
 
   /** Maximum number of WebSockets per instance. */
   socketsMax: 20_000,
-  /** Maximum size of a client frame. A larger one gets an error, or above `frameReadMax` is disconnected. */
+  /**
+   * Maximum size of a client frame. A larger frame gets an error, and one above `frameReadMax` closes the
+   * connection.
+   */
   frameBytesMax: 16 * 1024,
   frameReadMax: 256 * 1024,
-  /** Fragments or reads per frame. Each takes some 200 bytes, whatever its size. */
+  /** Maximum fragments or socket reads per frame. Each costs about 200 bytes of memory, whatever its size. */
   framePiecesMax: 1_024,
   /** Maximum length of a client-chosen message id, in UTF-16 code units. */
   clientIdLengthMax: 64,
@@ -46,8 +49,8 @@ export const limits = {
   messagesWaitingMax: 10_000,
   messagesStoredMax: 500,
   /**
-   * Once `busyMessagesMin` messages arrive within `busyWindowMs`, writes are `gatherMs` apart, unless
-   * `gatheredMessagesMax` are waiting.
+   * Once `busyMessagesMin` messages arrive within `busyWindowMs`, database writes are spaced `gatherMs` apart
+   * to build larger batches, unless `gatheredMessagesMax` messages are waiting.
    */
   busyMessagesMin: 50,
   busyWindowMs: 50,
@@ -58,8 +61,8 @@ export const limits = {
   /** Maximum size of one socket write, unless a single message is larger. */
   batchBytes: 64 * 1024,
   /**
-   * Delivery to a member pauses at this backlog until half is read. A member that stays there is
-   * disconnected.
+   * Delivery to a member pauses at this backlog, until the member has read half of it. A member whose backlog
+   * does not drain is disconnected.
    */
   bufferedBytesMax: 256 * 1024,
   stalledMs: 10_000,

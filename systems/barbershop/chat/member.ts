@@ -67,7 +67,8 @@ export class Member {
     const bytes = batch.after(this.#seq);
     if (bytes === undefined) return this.#seq >= batch.lastSeq;
     this.#seq = batch.lastSeq;
-    // ws would make the frame again for each member, and write each frame by itself.
+    // Write the pre-encoded frames directly, because ws would encode each frame again for each member and
+    // write it separately.
     this.#options.stream.write(bytes, this.#taken);
     this.#watch();
     return true;

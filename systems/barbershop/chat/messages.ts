@@ -24,9 +24,12 @@ export interface Message extends Omit<PostedMessage, 'chatId'> {
 
 export type StoreOutcome =
   | { readonly kind: 'stored'; readonly message: Message }
-  /** The id was sent before. `message` is what was stored then. */
+  /** A message with this id was sent before. `message` is the one that was stored then. */
   | { readonly kind: 'known'; readonly message: Message }
-  /** It was not stored, because a deletion of a member is prepared. `unlocked` waits for its outcome. */
+  /**
+   * The message was not stored, because a transaction that deletes a member is prepared. `unlocked` waits for
+   * its outcome.
+   */
   | { readonly kind: 'locked'; readonly unlocked: () => Promise<void> }
   /** The chat was deleted or hidden. */
   | { readonly kind: 'gone' };
@@ -46,7 +49,9 @@ export class Messages {
     this.#clock = clock;
   }
 
-  /** Stores all posts in one transaction. Only resent posts add to its number of statements. */
+  /**
+   * Stores all posts in one transaction. The number of statements is constant, unless some posts are resends.
+   */
   store(posts: readonly PostedMessage[]): Promise<readonly StoreOutcome[]> {
     const atMs = Math.round(this.#clock.wallMs());
     return this.#database.exclusively(async (tx) => {
@@ -78,7 +83,7 @@ export class Messages {
   }
 
   async #lockedAmong(tx: Tx, chats: readonly Chat[]): Promise<ReadonlyMap<number, StoreOutcome>> {
-    // A failed statement is not lost here: it fails the whole transaction.
+    // Ignoring an error here is safe, because a failed statement fails the whole transaction.
     const isFree = (keys: readonly string[]): Promise<boolean> =>
       this.#guard.check(tx, keys).then(
         () => true,
@@ -120,14 +125,20 @@ export class Messages {
     return this.#database.selectFrom('messages').selectAll().where('chat_id', '=', chatId);
   }
 
-  /** A client resumes after the last `seq` it has seen, so a crash must not give that to another message. */
+  /**
+   * Waits until the rows are durable. A client resumes after the last `seq` that it has seen, so a crash must
+   * not let another message reuse that number.
+   */
   async #durable(rows: readonly Row[]): Promise<Message[]> {
     if (rows.length > 0) await this.#database.settled();
     return rows.map(messageIn);
   }
 }
 
-/** Reads chats and locks their rows: deletions and notices are not written by exclusive transactions. */
+/**
+ * Reads chats and locks their rows. The locks are needed because deletions and notices do not use exclusive
+ * transactions.
+ */
 async function takeChats(tx: Tx, ids: readonly number[]): Promise<Chat[]> {
   if (ids.length === 0) return [];
   return tx
@@ -173,7 +184,8 @@ async function append(
     .executeTakeFirst();
   if (Number(count) === rows.size) return rows;
 
-  // Resent posts have left gaps in the numbering, so the others are taken back and numbered again.
+  // Skipped resends have left gaps in the sequence numbers, so the new rows are deleted and inserted again
+  // with consecutive numbers.
   const { rows: undone } = await sql<{ chat_id: number; seq: number }>`
     DELETE FROM messages WHERE (chat_id, seq) IN (
       SELECT chat_id, seq FROM chats JOIN messages ON chat_id = id AND seq > last_seq

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { after, type Clock } from 'holdfast/host';
 import { limits } from './limits.ts';
 
-/** Spaces the writes of messages out while they arrive so fast that a short wait fills a batch. */
+/** Under high load, delays each write briefly so that more messages join the batch. */
 export class WritePace {
   readonly #clock: Clock;
   #windowStartMs = Number.NEGATIVE_INFINITY;

@@ -28,8 +28,8 @@ type Context = Pick<
 >;
 
 /**
- * The links to the other instances. They exchange which chat has new messages, never the content, which is in
- * the database. Whenever a notification may have been lost, all chats are checked.
+ * The links to the other chat instances. They carry only notifications of which chat has new messages; the
+ * content is in the database. Whenever a notification may have been lost, all chats are checked.
  */
 export class Peers {
   /** Each instance's shard of the user cache, by address. */
@@ -60,7 +60,8 @@ export class Peers {
 
     const { host, env, meter } = context;
     const count = countEvents(meter);
-    // Without a cluster key, any local process could claim that a user is an admin.
+    // The cache is shared only if a cluster key is set. Without one, any local process could write an entry
+    // that makes a user an admin.
     const isShared = env.clusterKey !== undefined;
 
     const links = new Links({
@@ -101,7 +102,8 @@ export class Peers {
       this.#listed = all.filter((each) => each !== address).slice(0, limits.peersMax);
       return this.#listed.map((each) => links.connect(each));
     };
-    // Only a fixed list shares the cache. Otherwise it is in Redis, or each instance has its own.
+    // Instances share the cache only if their addresses are a fixed list. Otherwise it is in Redis, or each
+    // instance has its own.
     const others = connect(addresses).map(
       (link) => [link.address, new LinkShard(link, cacheRequest, host.clock)] as const,
     );
@@ -154,7 +156,9 @@ export class Peers {
     for (const link of this.#links?.links() ?? []) this.#send(link, kind, payload);
   }
 
-  /** A peer that is down checks all chats when it reconnects. */
+  /**
+   * A notification to a peer that is down is dropped, because the peer checks all chats when it reconnects.
+   */
   #send(link: Link, kind: number, payload: Uint8Array): void {
     if (!link.send(kind, payload) && link.peer !== undefined) this.#behind.add(link);
   }

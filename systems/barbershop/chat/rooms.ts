@@ -74,7 +74,8 @@ export class Rooms {
     this.#hasMissed = true;
     if (this.#isCatchingUp) return;
     this.#isCatchingUp = true;
-    // A notification lost meanwhile may be for a room that was already checked.
+    // Repeat if another notification was lost during the pass, because it may be for a room that was already
+    // checked.
     while (this.#hasMissed) {
       this.#hasMissed = false;
       for (const chatId of [...this.#rooms.keys()]) await this.deliver(chatId, true);

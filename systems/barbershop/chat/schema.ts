@@ -37,7 +37,8 @@ export const migrations: Migrations<Tables> = [
     )`,
     'CREATE INDEX chats_by_customer ON chats (customer_id)',
     'CREATE INDEX chats_by_employee ON chats (employee_id)',
-    // `author`: the name as it was then. `client_id`: chosen by the client, so that a resend is known.
+    // `author` is the sender's name at the time of sending. `client_id` is chosen by the client, to
+    // deduplicate resends.
     `CREATE TABLE messages (
       chat_id INTEGER NOT NULL,
       seq INTEGER NOT NULL,
@@ -60,7 +61,8 @@ export const migrations: Migrations<Tables> = [
     'CREATE INDEX tickets_by_end ON tickets (ends_at_ms)',
   ],
   [
-    // The last message that each member has read. Writing implies reading, so all later ones are the other's.
+    // The last message that each member has read. Sending a message marks all earlier ones as read, so every
+    // later message is from the other member.
     'ALTER TABLE chats ADD COLUMN customer_read INTEGER NOT NULL DEFAULT 0',
     'ALTER TABLE chats ADD COLUMN employee_read INTEGER NOT NULL DEFAULT 0',
     // The time of the newest message, by which chats are sorted.

@@ -6,7 +6,10 @@ interface Connected {
   readonly end: () => void;
 }
 
-/** A connection outlasts the token that opened it, but not the session. */
+/**
+ * Closes connections when their session ends. A connection stays open after the token that opened it has
+ * expired.
+ */
 export class Sessions {
   readonly #changedUsers: Pick<ChangedUsers, 'isCurrent'>;
   readonly #connected = new Map<number, Set<Connected>>();

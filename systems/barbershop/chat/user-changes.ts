@@ -26,7 +26,8 @@ export async function followUsers(
   const options = {
     method: 'GET',
     headers: keyHeaders(env.clusterKey),
-    // An instance that is silent for this long is dead, not waiting for changes.
+    // An authen instance that is silent for this long has failed, because a healthy one sends data even
+    // without changes.
     bodyTimeout: limits.authenSilenceMs,
   };
   return new UserChangeFollower(

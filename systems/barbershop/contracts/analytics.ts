@@ -13,7 +13,7 @@ import {
 const DateText = z.iso.date();
 const TimeText = z.iso.datetime({ offset: true });
 
-/** A time stands for the UTC day that it is in. An unescaped `+` of its offset arrives as a space. */
+/** A timestamp selects the UTC day that contains it. An unescaped `+` in its offset arrives as a space. */
 const day = (name: string) =>
   urlParameter(z.string().describe('A UTC date such as 2027-03-28.'))
     .transform((text) => text.toUpperCase().replace(' ', '+'))

@@ -1,14 +1,16 @@
 import { z } from 'zod';
 import { limits } from '../limits.ts';
 
-// In the page, the gateway's content security policy forbids the `eval` that zod would try.
+// In the browser, disable zod's JIT, because the gateway's content security policy forbids `eval`.
 if ('document' in globalThis) z.config({ jitless: true });
 
 /** Reads an id. Any other text becomes 0, which no row has, so the response is "not found". */
 export const parseId = (text: string): number =>
   /^[1-9]\d{0,9}$/.test(text) && Number(text) <= limits.idMax ? Number(text) : 0;
 
-/** A parameter in a URL. A missing one is empty, and of a repeated one the first counts. */
+/**
+ * A schema for a URL parameter. A missing parameter counts as empty, and a repeated one uses its first value.
+ */
 export const urlParameter = <Text extends z.ZodType>(schema: Text) =>
   z.preprocess((given: string | readonly string[]) => [given].flat()[0] ?? '', schema);
 

@@ -53,7 +53,10 @@ export class DemoClient {
     return retryTransient(() => this.#sendOnce(method, path, body));
   }
 
-  /** Resolves with an appointment that the two have, or books the free slot of that day with this index. */
+  /**
+   * Resolves to an existing appointment between the two users, or else books that day's free slot with this
+   * index.
+   */
   book(barber: DemoClient, date: string, index: number): Promise<Appointment | undefined> {
     return retryTransient(async () => {
       const own = await this.#sendOnce<Appointment[]>('GET', '/booking/appointments');

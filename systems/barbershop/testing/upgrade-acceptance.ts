@@ -15,7 +15,8 @@ const tables = {
 
 async function rowsIn(place: DatabasePlace, names: readonly string[]): Promise<object[][]> {
   const database = await openDatabase<AnyTables>(place, { host: nodeHost({ faultsAllowed: false }) });
-  // An updated row moves on PostgreSQL, so the rows are sorted by their first column and then their second.
+  // The rows are sorted by their first two columns, because an update changes a row's physical order on
+  // PostgreSQL.
   const sortKey = (row: object) => String(Object.values(row).slice(0, 2));
   const read = async (name: string) =>
     (await database.selectFrom(name).selectAll().execute()).sort((a, b) =>

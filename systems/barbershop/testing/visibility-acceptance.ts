@@ -7,7 +7,10 @@ import { type BarbershopFixture, testPassword } from './stage.ts';
 
 const participants = ['authen', 'chat', 'booking'];
 
-/** The test is the coordinator here, so that it can stop between one participant's commit and the next. */
+/**
+ * Tests atomic visibility. The test acts as the coordinator, so that it can pause between one participant's
+ * commit and the next.
+ */
 export function visibilityAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>): void {
   const { newUser, newBarber, book, act, ask, get, reaches } = bookingShortcuts(stage);
 
@@ -61,7 +64,7 @@ export function visibilityAcceptance(stage: () => Pick<BarbershopFixture, 'shop'
           get(anna, path),
         ),
       ]);
-      // A request that did not wait for the outcome would be served in this time.
+      // Wait long enough that a request would have been served by now, had it not waited for the outcome.
       await sleep(200);
       await Promise.all(participants.map((service) => send(service, 'commit', id, ben.id)));
       expect(await seen).toEqual([400, 400, 401, 401, 404, 404, 404, 404, [], [], [], []]);

@@ -7,8 +7,8 @@ import type { Discovery, DiscoveryView, Instance } from 'holdfast/calls';
 export const capabilities = { capabilities: 'locks,events' };
 
 /**
- * Detects an instance of the previous release, which registers no metadata. A manually registered instance
- * has the registry's metadata, and one with a fixed address has no registration.
+ * Detects an instance of the previous release, which registers no metadata. Manually registered instances get
+ * metadata from the registry, and those with a fixed address have no registration, so neither counts as old.
  */
 const isOld = ({ metadata, incarnation }: Instance): boolean =>
   metadata === undefined && incarnation !== 'fixed';

@@ -85,7 +85,7 @@ async function sendToOne(
     method,
     path,
     headers: { ...headers, 'content-length': Buffer.byteLength(body ?? '') },
-    // A dedicated connection, so that nothing has been sent before it is established.
+    // Use a new connection, so that a failure to connect proves that nothing was sent.
     agent: false,
     signal,
   });

@@ -99,7 +99,8 @@ export class ClientSession {
     const response = await this.#send('DELETE', key);
     if (response?.status === 200) history.delete(key, id);
     else if (response?.status === 404) {
-      // Another delete may have come first. The response does not say whether this one was written too.
+      // Record the delete's outcome as unknown: another delete may have come first, and the response does not
+      // say whether this one was written too.
       history.delete(key, id, 'unknown').absent(key);
     } else if (response === undefined) history.delete(key, id, 'unknown');
   }

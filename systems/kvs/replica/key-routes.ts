@@ -38,7 +38,7 @@ export function addKeyRoutes(
 ): DirectRoute[] {
   // A standalone store ignores causal metadata.
   const tokenOf = responses.isReplicated ? causalMetadataOf : () => '';
-  // Only a write that waits for copies on other replicas has its replication traced.
+  // Returns the trace context only for a write that waits for copies on other replicas.
   const traceOf = (copies = 1): string | undefined => (copies < 2 ? undefined : currentTraceparent());
   const handlers: Record<string, KeyHandler> = {
     GET(key, body, headers, reply) {
@@ -60,7 +60,8 @@ export function addKeyRoutes(
     const prefix = oneText(query.prefix, 'prefix') ?? '';
     const after = oneText(query.after, 'after');
     const limit = limitIn(oneText(query.limit, 'limit'));
-    // No key is empty, so this read only waits until the replica has applied the token's dependencies.
+    // The empty key never exists, so this read only waits until the replica has applied the token's
+    // dependencies.
     store.get({ key: '', token: tokenOf(body, headers) }, (outcome) => {
       if (!('token' in outcome)) {
         responses.send(reply, outcome);

@@ -19,7 +19,10 @@ function isTooLong(key: string): boolean {
   return key.length > 2 * most || [...key].length > most;
 }
 
-/** No valid token contains this character, so every replica treats it as foreign. */
+/**
+ * A character that no valid token contains, so that every replica treats a token with it as foreign (issued
+ * elsewhere).
+ */
 const notOurs = '?';
 
 /** Returns the client's causal metadata, or the empty string. The body takes precedence over the header. */

@@ -35,7 +35,7 @@ export function readTable<Column extends string>(
   );
 }
 
-/** `"Price ($)"` is `price`. */
+/** Normalizes a column heading, so that `"Price ($)"` becomes `price`. */
 const headingOf = (cell: string): string => cell.replace(/\(.*\)|[^\p{L}\d]/gu, '').toLowerCase();
 
 function rowsOf<Column extends string>(

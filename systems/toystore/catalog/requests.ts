@@ -27,8 +27,8 @@ export function parseOrder(body: unknown): Order {
 }
 
 /**
- * A whole number, or a text. A text that is written like such a number is that number: in a path the two
- * cannot be distinguished.
+ * Parses a request id: a whole number or a string. A string that spells such a number counts as that number,
+ * because a URL path cannot distinguish the two.
  */
 export function requestIdOf(value: unknown): RequestId {
   if (isNumber(value)) return value;

@@ -34,7 +34,7 @@ export function addPage(app: FastifyInstance, liveCatalog: LiveCatalog): void {
       return reply.header('content-type', type).send(bytes);
     });
   }
-  // A HEAD request for a stream would never end.
+  // HEAD is disabled, because a HEAD request for a stream would never end.
   app.get('/page/catalog', { exposeHeadRoute: false }, (_request, reply) => {
     if (liveCatalog.isFull) {
       const text = 'As many pages are open as can be kept up to date. Try again in a moment.';

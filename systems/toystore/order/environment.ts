@@ -32,7 +32,10 @@ export interface OrderEnvironment {
   readonly catalog: string | undefined;
 }
 
-/** The replicas are named one by one, or as a list in which this one finds its own address. */
+/**
+ * Reads the environment. The replicas are configured either one by one, or as a list in which this replica
+ * finds its own address.
+ */
 export function readEnvironment(variables: Variables): OrderEnvironment {
   const env = readVariables(schema, variables);
   const { port, registries, dataFolder, instance } = parseEnvironment(variables);

@@ -5,8 +5,8 @@ export const limits = {
   /** The timeout of a request without a deadline of its own. */
   timeoutMs: 10_000,
   /**
-   * An order is abandoned this long before its caller's deadline, but by at most this share of the timeout,
-   * so that the caller receives the failure in time.
+   * An order is abandoned this long before its caller's deadline, so that the caller receives the failure in
+   * time. The lead is capped at the given share of the timeout.
    */
   failureLeadMs: 2_000,
   failureLeadShare: 0.5,
@@ -25,7 +25,10 @@ export const limits = {
   takesBeforeRelease: 32,
   /** The pause before the catalog is called again after a failure. */
   catalogRestMs: 100,
-  /** The catalog may wait for a front end's cache lease to expire before it responds. */
+  /**
+   * The timeout of a catalog call. It is long because the catalog may wait for a front end's cache lease to
+   * expire before it responds.
+   */
   catalogTimeoutMs: 5_000,
 
   /** Maximum length of a product name. No product has a longer one. */

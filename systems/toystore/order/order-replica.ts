@@ -92,7 +92,10 @@ export class OrderReplica {
     this.#dispatch({ type: leadsIn === undefined ? 'following' : 'leading' });
   }
 
-  /** `done` is called once, and never after the returned function, which signals that the caller has left. */
+  /**
+   * Places an order. `done` is called once, unless the caller first calls the returned function to signal
+   * that it has left.
+   */
   order(
     { name, quantity, key, timeoutMs = limits.timeoutMs, traceparent }: PurchaseRequest,
     done: (result: OrderResult) => void,
@@ -197,8 +200,8 @@ export class OrderReplica {
   }
 
   /**
-   * The request was refused before anything was committed. Only a confirmed leader can be sure that there is
-   * no such order, since another may have accepted it.
+   * Responds to a client. If its request was refused before anything was committed, only a confirmed leader
+   * can report that there is no such order, because another leader may have accepted it.
    */
   #respond(ticket: number, result: OrderResult): void {
     const done = this.#waiting.get(ticket)?.done;

@@ -71,7 +71,8 @@ export function addOrderRoutes(
       });
     });
     app.get<Numbered>(`/orders/:number${end}`, guard, ({ params }, reply) => {
-      // Only the leader may report an order as missing, even for an impossible number.
+      // An impossible order number is not rejected here, because only the leader may report an order as
+      // missing.
       const number = parse(OrderNumber, params.number);
       replica.find(number, (result) => sendResult(reply, result, log));
     });

@@ -62,7 +62,8 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
           const response = await request(url, init);
           const { status } = response;
 
-          // A 4xx for a repeated write may be caused by its first attempt having succeeded.
+          // A 4xx on a retried write is inconclusive, because the first attempt may have succeeded and caused
+          // it.
           const isClientError = status >= 400 && status < 500;
           const isInconclusive = attempt > 1 && isUnkeyedWrite && isClientError;
           if (isInconclusive) break;

@@ -12,7 +12,10 @@ export interface FetchCallOptions {
   readonly idempotencyKey?: string | undefined;
   /** The cursor of the item after which a stream begins. */
   readonly after?: string | number | undefined;
-  /** The body of an upload, whose type is that of the Blob; or the raw body of an operation without input. */
+  /**
+   * The body of an upload, whose media type is the Blob's `type`. For an operation without input, it is the
+   * raw body.
+   */
   readonly file?: Blob | undefined;
 }
 

@@ -115,8 +115,9 @@ async function acceptsLossy(schema: Schema, input: unknown, json: unknown): Prom
 }
 
 /**
- * Parses the URL as the service will. The `_json` query parameter, which an older service does not know, is
- * then sent only if the service would otherwise read a different value.
+ * Parses the URL exactly as the service will. The client can then send the `_json` query parameter only when
+ * the service would otherwise read a different value, which matters because older services do not know that
+ * parameter.
  */
 const urlCheck: TransportCheck['urlCheck'] = (schema, isPartial) => {
   const read = urlReader(schema, isPartial);

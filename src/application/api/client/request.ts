@@ -19,13 +19,16 @@ interface Encoded {
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
- * Decides whether the service will read the value that the client means. The browser's implementation is
- * smaller, and says no when in doubt.
+ * Decides whether the service will decode the same value that the client encodes. The browser's
+ * implementation is smaller, and returns false when it is unsure.
  */
 export interface TransportCheck {
   /** Whether `json` may stand for an input that JSON cannot represent in full. */
   acceptsLossy?(schema: Schema, input: unknown, json: unknown): Promise<boolean>;
-  /** Returns a test of whether the service reads the `texts` of a URL as the `fields` that they stand for. */
+  /**
+   * Returns a function that checks whether the service would parse the URL values in `texts` back into the
+   * original `fields`.
+   */
   urlCheck(schema: Schema, isPartial: boolean): (fields: Fields, texts: Query) => boolean;
 }
 
@@ -99,7 +102,10 @@ function withoutFiles(input: unknown, form: FormData): unknown {
 const invalid = (problems: readonly FieldProblem[]): InvalidInput =>
   new InvalidInput(`Invalid input: ${describeProblems(problems)}`, problems);
 
-/** Puts the parameters into the path. Throws if the result would reach another route, such as a rival's. */
+/**
+ * Substitutes the parameters into the path. Throws if the resulting path would match a different route, such
+ * as one of `rivals`.
+ */
 function fillPath(
   { method, path: template }: Binding,
   texts: Readonly<Record<string, string>>,

@@ -31,7 +31,10 @@ export interface IdempotencyRow {
   readonly response: string;
 }
 
-/** The cookies are not in the row's fingerprint, which earlier releases must still be able to match. */
+/**
+ * The cookies' fingerprint is stored with the response instead of in the row's fingerprint, so that earlier
+ * releases can still match the row's fingerprint.
+ */
 type StoredResponse = EndpointResponse & { readonly cookiesFingerprint?: string | undefined };
 
 export function idempotencyEntryOf(service: string, request: KeyedRequest): IdempotencyEntry {
@@ -59,7 +62,10 @@ export function encodeResponse({ user, cookies }: IdempotencyEntry, response: En
   return JSON.stringify({ ...kept, cookiesFingerprint } satisfies StoredResponse);
 }
 
-/** Returns the stored response, or what distinguishes the request that it belongs to. */
+/**
+ * Returns the stored response if it belongs to the same request, and otherwise says how the two requests
+ * differ.
+ */
 export function matchStoredResponse(
   entry: IdempotencyEntry,
   row: IdempotencyRow,
@@ -73,7 +79,7 @@ export function matchStoredResponse(
     : response;
 }
 
-/** The order of fields makes no difference. */
+/** Equal inputs get the same fingerprint, whatever the order of their fields. */
 function fingerprintOf(input: unknown): string {
   const text = JSON.stringify(input ?? null, (_name, value: unknown) => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;

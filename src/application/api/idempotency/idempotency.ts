@@ -32,7 +32,7 @@ const migrations: Migrations = [
 
 type Tx = Transaction<AnyTables>;
 
-/** What the handler of a keyed operation gets in its context. */
+/** The extra context that a handler gets if its operation has an idempotency key. */
 export interface KeyedContext {
   readonly tx: Tx;
   readonly idempotencyKey: string;
@@ -175,8 +175,8 @@ export class IdempotencyStore {
   }
 
   /**
-   * Keys stored before `idempotencyScope` was set still replay. One with another input is ignored, because it
-   * may be another tenant's.
+   * Looks up a key that was stored before `idempotencyScope` was configured, so that its response is still
+   * replayed. An entry with a different input is ignored, because it may belong to another tenant.
    */
   async #storedWithoutScope(entry: IdempotencyEntry): Promise<EndpointResponse | undefined> {
     if (entry.scope === undefined) return undefined;

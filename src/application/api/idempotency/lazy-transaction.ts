@@ -5,9 +5,9 @@ import { limits } from '../limits.ts';
 import type { Once } from '../server/context.ts';
 
 /**
- * Runs a handler whose transaction begins with its first use of `tx`, so that it holds no lock and no
- * connection before. `first` runs at the start of the transaction. After a conflict the handler runs again,
- * once more outside any transaction.
+ * Runs a handler whose transaction begins only when it first uses `tx`, so that it holds no lock or
+ * connection until then. `first` runs at the start of the transaction. After a conflict the whole handler
+ * runs again, and again starts outside a transaction.
  */
 export function inLazyTransaction<T>(
   { database, host: { clock, random } }: ServiceContext,
@@ -34,7 +34,9 @@ export function inLazyTransaction<T>(
   });
 }
 
-/** Returns the `once` of one run of a handler. `results` lasts for the whole request. */
+/**
+ * Creates the `once` function for one run of a handler. `results` is shared by all runs of the same request.
+ */
 function onceWith(results: Map<string, Promise<unknown>>): Once {
   const used = new Set<string>();
 

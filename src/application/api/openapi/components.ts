@@ -20,7 +20,7 @@ const isAnonymous = (definition: string): boolean => /^(__schema)?\d+$/.test(def
 /** The `components.schemas` of an OpenAPI document. A schema with an id is listed once, and shared. */
 export class OpenApiComponents {
   readonly schemas: Record<string, JsonSchema>;
-  /** For each model, its definition together with all that it refers to. */
+  /** For each model, the text of its definition and of every definition that it references. */
   readonly #contents = new Map<string, string>();
 
   constructor(initial: Record<string, JsonSchema>) {

@@ -15,7 +15,7 @@ import { type ByteRange, parseRangeHeader, sliceChunks } from './range.ts';
 export interface Download {
   readonly type: string;
   readonly body: Uint8Array | string | AsyncIterable<Uint8Array | string>;
-  /** With a name, a browser saves the file instead of showing it. */
+  /** If a name is given, a browser saves the file instead of displaying it. */
   readonly name?: string | undefined;
   readonly size?: number | undefined;
 }
@@ -58,7 +58,7 @@ export async function downloadResponseOf(
   const { name } = file as Download;
   const length = part === undefined ? size : part.end - part.start;
 
-  // A file that a user has uploaded must not run as a page of this origin.
+  // These headers keep a browser from running a user's uploaded file as a page of this origin.
   const headers: Record<string, string> = { 'content-type': type, 'x-content-type-options': 'nosniff' };
   if (/html|xml/i.test(type)) headers['content-security-policy'] = 'sandbox';
 

@@ -75,7 +75,7 @@ const reservedHeaders =
 /** Collects the status and headers of a response. A mistake throws, which is a server error. */
 export class ResponseBuilder implements OperationResponse {
   chosenStatus: number | undefined;
-  /** The header values as they were given, for validation against the schema. */
+  /** The header values before conversion to text, for validation against the schema. */
   given: Record<string, unknown> | undefined;
   headers: Record<string, string | string[]> | undefined;
   readonly #statuses: readonly number[];

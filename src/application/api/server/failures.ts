@@ -36,7 +36,8 @@ export async function declaredFailureResponse(binding: Binding, error: unknown):
   const isRejectedCall = error instanceof InvalidInput || isUpstream401;
   if (!isRejectedCall) throw hideForeignError(error);
 
-  // This operation's caller is not at fault, so it must not get the 400 or 401 of a downstream call.
+  // The error is wrapped, because this operation's caller is not at fault and must not receive the 400 or 401
+  // of a downstream call.
   throw new Error(`A call made by ${name} was rejected`, { cause: error });
 }
 

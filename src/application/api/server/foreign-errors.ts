@@ -25,7 +25,7 @@ const sdkClassNames: ReadonlySet<string> = new Set(['PostmarkError']);
  */
 export function hideForeignError(error: unknown): unknown {
   const fields: Record<string, unknown> = Object(error);
-  // An error without a status is hidden in any case.
+  // An error without a status code needs no wrapping, because it is never shown to the client.
   const wouldBeShown = typeof fields.statusCode === 'number' && !(error instanceof HoldfastError);
   if (!wouldBeShown || !carriesResponse(fields)) return error;
 

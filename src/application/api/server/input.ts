@@ -150,7 +150,8 @@ function inputReader(binding: Binding): InputReader {
 
     const exact = exactFieldsOf(request);
     if (hasBody) {
-      // The URL supplies only the fields of the path, because the body may be signed.
+      // Only the path parameters are taken from the URL. All other fields must come from the body, because it
+      // may be signed.
       const readings = exact
         ? [Object.fromEntries(params.map((name) => [name, exact[name]]))]
         : read(segmentsOf(request.params));

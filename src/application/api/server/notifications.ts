@@ -146,7 +146,8 @@ export class Notifier {
     }
 
     for (const [key, instance] of added) {
-      // The instance is presented as ready, because a draining instance may still have watchers.
+      // The instance is reported as ready whatever its real state, because a draining instance may still have
+      // watchers to notify.
       const only: Discovery = {
         watch(_service, listener) {
           listener({ status: 'known', instances: [{ ...instance, state: 'ready', weight: 1 }] });
@@ -181,7 +182,8 @@ export class Notifier {
       const json = [...peer.unsent];
       peer.unsent.clear();
 
-      // A new context keeps the deadline of the request that called `notify` from applying.
+      // The call gets a new context, so that it does not inherit the deadline of the request that called
+      // `notify`.
       const context = new CallContext({ random: host.random });
       const options = { headers, context, idempotent: true, timeoutMs: limits.notificationTimeoutMs };
       await peer.calls.request(name, { method: 'POST', path, json, ...options }).catch(ignore);

@@ -120,7 +120,10 @@ function partOwner(stop: () => unknown) {
   return { owned, close };
 }
 
-/** Also hides SDK errors that are thrown before the handler: in authentication, authorization or schemas. */
+/**
+ * Also masks SDK errors that are thrown before the handler runs: during authentication, authorization or
+ * validation.
+ */
 function hidingForeignErrors(endpoint: Endpoint): Endpoint {
   const rethrow = (error: unknown): never => {
     throw hideForeignError(error);

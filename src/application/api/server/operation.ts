@@ -203,7 +203,7 @@ class ServedOperation {
     const { operation } = this.#binding;
     let response: ResponseBuilder | undefined;
     const run = (own?: object): Promise<EndpointResponse> => {
-      // A transaction that runs again starts from an empty response.
+      // When the transaction is retried, the status and headers that the previous run set are discarded.
       response = new ResponseBuilder(this.#statuses, admitted.request);
       return this.#run(admitted, this.#contextOf(admitted, added, { ...own, response }), response);
     };
@@ -230,7 +230,8 @@ class ServedOperation {
     const { name, operation } = this.#binding;
     const { input, sent, sentCookies, user, request } = admitted;
     const { idempotencyKey: keyOf } = operation;
-    // Without an input, only the raw body tells two requests apart.
+    // If the operation has no input, the raw body is the only way to distinguish two requests with the same
+    // key.
     const bytes = operation.input === undefined ? request.rawBody?.toString('base64') : undefined;
 
     return {

@@ -54,7 +54,7 @@ export async function openUpload(
   const wrongType = (): Error =>
     httpError(415, `The Content-Type must be the file's own, and match ${fileLimits.types?.join(' or ')}.`);
 
-  // A generated client sends the range that OpenAPI lists, such as `image/*`.
+  // A generated client sends the wildcard media type that the OpenAPI document lists, such as `image/*`.
   const isRange = claimed.endsWith('/*');
   if (!isRange && !allowsMediaType(fileLimits, claimed)) throw wrongType();
 

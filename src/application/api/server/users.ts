@@ -89,7 +89,7 @@ function decodeUser(text: string, isOwn: boolean): AnyUser | User {
     const user: unknown = JSON.parse(Buffer.from(text, 'base64url').toString());
     if (isUser(user)) return isOwn ? user : { id: String(user.id), claims: (user as User).claims ?? {} };
   } catch {
-    // Reported below.
+    // A malformed header is reported by the error below.
   }
   throw new HoldfastError('invalid_argument', `${userHeader} must be {"id":"..."} in base64url.`);
 }

@@ -47,7 +47,10 @@ export const participant = (name: string) =>
     },
   });
 
-/** `provider` is outside the database, and remembers a refund. Release 2 adds a step and a condition. */
+/**
+ * `provider` stands for a system outside the database, and records refunds. Release 2 adds a step and a
+ * condition to the saga.
+ */
 export function shop(release: 1 | 2, provider: Map<string, string>, instances: object[]) {
   const start = defineSaga('order')
     .local('hold', { run: effect('shop', 'hold'), compensate: effect('shop', 'undo hold') })

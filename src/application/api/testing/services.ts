@@ -54,7 +54,10 @@ interface Started {
   readonly context: ServiceContext;
 }
 
-/** What the services of a config need to start, so that they behave like those of a list. */
+/**
+ * The settings with which a config's services are started, so that they behave like services that are passed
+ * as a list.
+ */
 interface GroupSettings {
   readonly host: Host;
   readonly environment: Variables;
@@ -153,7 +156,8 @@ export class TestServices {
     const { clock } = this.#host;
     const startMs = clock.wallMs();
     const endMs = clock.nowMs() + timeoutMs;
-    // A job may have enqueued another in a service that was already polled, so two rounds must agree.
+    // Two consecutive polling rounds must find no work, because a job may have enqueued another in a service
+    // that was already polled.
     for (let quiet = 0, round = 0; quiet < 2; await after(clock, Math.min(5 * round++, 250))) {
       await Promise.all(this.#started.map((each) => this.#internal(each, `${jobsPath}/poll`, 'POST')));
       const names = new Set(this.#started.map(({ service }) => service.name));
@@ -188,7 +192,8 @@ export class TestServices {
           ({ source, position, retrying }) =>
             retrying > 0 || position < (heads[names.indexOf(source)] ?? 0),
         );
-      // A handler may have published more after its service was polled, so two rounds must agree.
+      // Two consecutive polling rounds must give the same result, because a handler may have published more
+      // events after its service was polled.
       if (busy.length === 0 && previous === JSON.stringify(heads)) return;
       previous = busy.length === 0 ? JSON.stringify(heads) : '';
       if (clock.nowMs() < endMs) continue;

@@ -48,7 +48,8 @@ export function resolveDeadLetters(
   return inTransaction(context.database, async (tx) => {
     const dead = tx.selectFrom('holdfast_event_parked').where((eb) => eb.and({ service, state: 'dead' }));
     const chosen = id === 'all' ? dead : dead.where('id', '=', id);
-    // This locks the partitions, and stops a worker that is about to park an event behind these dead letters.
+    // Changing the cursors' versions locks the partitions, and aborts any worker that is about to park an
+    // event behind these dead letters.
     await tx
       .updateTable('holdfast_event_cursors')
       .set({ version: nextVersion(context.host.random) })

@@ -19,7 +19,7 @@ export interface DeliveryResult {
 
 /** Runs a consumer's handler on batches of events. */
 export class EventDelivery {
-  /** How many events one call of `deliver` may handle. */
+  /** The maximum number of events that one call of `deliver` may handle. */
   readonly batchLengthMax: number;
   readonly #plan: ConsumerPlan;
   readonly #scope: ServiceContext;

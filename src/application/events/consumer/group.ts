@@ -37,7 +37,8 @@ export class ConsumerGroup implements Drainable {
     this.#plans = plans;
     this.#parts = parts;
     this.#tables = bookkeeping(database, 'lease');
-    // An instance that restarts under its name gets its partitions back without waiting for its lease.
+    // The member id is the instance name, so that a restarted instance gets its partitions back without
+    // waiting for its old lease to expire.
     this.#member = env.instance ?? Buffer.from(host.random.bytes(6)).toString('hex');
 
     this.#heartbeat = repeat(host.clock, limits.heartbeatMs, () =>
@@ -60,7 +61,7 @@ export class ConsumerGroup implements Drainable {
       .deleteFrom('holdfast_event_members')
       .where('service', '=', this.#parts.service)
       .where((eb) => eb('member', '=', this.#member).or('expires', '<', this.#nowMs()));
-    // If this fails, the lease expires.
+    // A failure is ignored, because the membership lease then expires by itself.
     await leave.execute().catch(ignore);
   }
 

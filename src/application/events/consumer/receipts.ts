@@ -1,7 +1,7 @@
 /**
- * A producer that is restored can keep an event but lose its position, and then delivers the event at a new
- * position. So a consumer records the ids of the events that it takes, in one row for each batch, and reads
- * them only after such a loss.
+ * After a producer's database is restored, an event may survive but lose its position, and is then delivered
+ * again at a new one. To detect such duplicates, a consumer records the ids of the events that it has
+ * received, in one row per batch. It reads these receipts only after such a loss.
  */
 import type { Kysely } from 'kysely';
 import { bookkeeping } from '../../../storage/database/index.ts';
@@ -44,7 +44,8 @@ export async function excludeReceivedEvents(
   const received = new Map(
     rows.flatMap((row) => row.ids.split(' ').map((id) => [id, row.newest] as const)),
   );
-  // The time is compared too, because an earlier release reuses the id of a lost event for a later one.
+  // The creation time is compared as well as the id, because earlier releases reuse the id of a lost event
+  // for a later event.
   return events.filter(({ id, created }) => created > (received.get(id) ?? Number.NEGATIVE_INFINITY));
 }
 

@@ -4,8 +4,9 @@ import { eventTables } from '../schema.ts';
 import type { WorkerParts } from './worker.ts';
 
 /**
- * Warns of a new consumer that seems to replace a stored one, because it handles all retained events again.
- * Throws `failed_precondition` for a `formerName` that would take a consumer away from its own position.
+ * Warns if a new consumer looks like a renamed stored one, because it will handle all retained events again.
+ * Throws `failed_precondition` if a `formerName` would make a consumer abandon the position that is stored
+ * under its current name.
  */
 export async function checkRenames(
   plans: readonly ConsumerPlan[],

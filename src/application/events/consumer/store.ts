@@ -110,7 +110,7 @@ export class PartitionStore {
     await tx.insertInto('holdfast_event_parked').values(rows).execute();
   }
 
-  /** Returns the first events of the key whose retry has been due the longest. */
+  /** Finds the key whose retry is the most overdue, and returns its first parked events. */
   due(at: CursorRow, nowMs: number, countMax: number): Promise<ParkedEvent[]> {
     return this.#readAt(at, async (tx) => {
       const due = this.#parked(tx).select(['key', 'attempts']).where('due', '<=', nowMs);

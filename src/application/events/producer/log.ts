@@ -52,7 +52,8 @@ export class EventLog {
   async refresh(): Promise<boolean> {
     const { rows } = await this.#tables.executeQuery(this.#selectBounds);
     const { stream, head, trimmed, pending, ...newest } = rows[0] ?? noLog(this.#service);
-    // A position must be durable before a consumer stores it.
+    // Waits until a newly seen position is durable, because a consumer must not store a position that could
+    // still be lost.
     if (head !== this.head || markOf(newest) !== this.mark) await this.#context.database.settled();
     this.stream = stream;
     this.trimmed = trimmed;
@@ -110,7 +111,9 @@ export class EventLog {
     return { stream, mark, lost: 0, missed: 0, events, next: after + rows.length };
   }
 
-  /** Whether the log still has the history that `mark` identifies. */
+  /**
+   * Whether the log still contains the events up to `mark`, which a restore or a failover may have removed.
+   */
   async has(mark: string): Promise<boolean> {
     if (mark === '') return true;
     const { position, stamp } = parseMark(mark);
@@ -122,7 +125,10 @@ export class EventLog {
     return rows.length > 0;
   }
 
-  /** Returns the last position up to `end` that the log shares with the lost history of `mark`. */
+  /**
+   * Returns the last position, at most `end`, at which this log still agrees with the lost version of the log
+   * that `mark` identifies.
+   */
   async lastShared(mark: string, end: number): Promise<number> {
     const shared = await this.#between(0, end)
       .select('position')

@@ -65,7 +65,8 @@ async function encode(type: EventType, given: unknown): Promise<{ key: string; p
 
   const key = type.key(value as never);
   const isKey = Number.isFinite(key) || (typeof key === 'string' && !key.includes('\0'));
-  // The prefix distinguishes every real key from the empty key of an independent event.
+  // The `=` prefix keeps every real key distinct from the empty key, which marks an event that has no
+  // ordering key.
   if (isKey && String(key).length <= limits.keyLengthMax) return { key: `=${key}`, payload };
   throw misuse(
     `The key of ${type.name} must be a number or a text of up to ${limits.keyLengthMax} characters.`,

@@ -28,7 +28,7 @@ export class Producer {
   /** Whether another instance has reported a commit since the log was last read. */
   #isSignalled = false;
   #wake: (() => void) | undefined;
-  /** When events last appeared that only polling would have found. */
+  /** The last time that polling found events which no local commit or signal had announced. */
   #activeAtMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
@@ -87,7 +87,8 @@ export class Producer {
       }
 
       const page = await log.read(pull, after, head);
-      // The page matches the mark only if no failover happened between reading the mark and the page.
+      // A failover between reading the mark and reading the page would make the two inconsistent, so the mark
+      // is checked again.
       const isNews = page.next !== pull.after || mark !== pull.mark;
       if (!isNews || (await log.has(mark))) {
         return { stream, mark, lost, missed: pull.stream === stream ? after - start : 0, ...page };
@@ -115,7 +116,7 @@ export class Producer {
 
   async status(): Promise<LogStatus> {
     const log = this.#log;
-    // Without waiting consumers, nothing else assigns positions.
+    // Positions are assigned here, because otherwise that happens only while a consumer is waiting.
     let isPending = await log.refresh();
     for (let count = 0; isPending && count < limits.scanMax; count += limits.batchMax) {
       isPending = (await log.sequence()).isFull;

@@ -27,7 +27,8 @@ export class ConsumerPositions {
     if (last !== undefined && atMs - last.atMs < intervalMs) return;
     const insert = this.#tables.insertInto('holdfast_event_readers');
     if (last === undefined && parts > 1) {
-      // The other partitions need their events too, even if no instance has requested them yet.
+      // A row is inserted for every partition, so that events are retained for partitions that no instance
+      // has requested yet.
       const all = Array.from({ length: parts }, (_, part) => ({
         service,
         consumer,

@@ -117,7 +117,7 @@ function releases(start): void {
     await shop.all.stop('shop');
     await shop.add({ jobs: {} });
     shop.moveTo(0.999);
-    // An instance whose clock is 4 s ahead has fired.
+    // Simulates an instance whose clock is 4 s ahead, and that has therefore already fired the schedule.
     const { next } = await shop.db().selectFrom('holdfast_job_queues').select('next').executeTakeFirst();
     await shop
       .db()

@@ -58,7 +58,7 @@ export class InstanceLease {
     if (member === undefined) return;
     this.#lose();
 
-    // If this fails, another instance removes the row.
+    // A failure is ignored, because another instance then removes the row.
     await this.#store
       .leaseQuery(`DELETE FROM holdfast_job_members WHERE ${ownRow}`, { member })
       .catch(() => {});
@@ -102,7 +102,10 @@ export class LeaseTakeover {
     this.#context = context;
   }
 
-  /** Notes a database outage. Jobs of a member whose heartbeat stops now are not counted as interrupted. */
+  /**
+   * Records a database outage. If a member's heartbeat stops during it, the member's jobs are not counted as
+   * interrupted.
+   */
   excuse(): void {
     this.#excusedUntilMs = this.#context.host.clock.nowMs() + limits.outageMs;
   }

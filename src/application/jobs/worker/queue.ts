@@ -41,7 +41,8 @@ export class JobQueue {
   /** By id: the attempts whose jobs this instance owns, until their outcome is stored. */
   readonly held = new Map<string, JobAttempt>();
 
-  // These three fields are hints of what the table holds. The next poll corrects a hint that was missed.
+  // These three fields are cached hints about the queue's rows in the database. The next poll corrects any
+  // that are out of date.
   hasReady = false;
   hasSuspect = false;
   dueMs = Number.POSITIVE_INFINITY;

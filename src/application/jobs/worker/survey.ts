@@ -7,7 +7,10 @@ export interface QueueSurvey {
   readonly beats: ReadonlyMap<string, number | undefined>;
   /** The ids of the jobs that `member` owns. */
   readonly owned: ReadonlySet<string>;
-  /** The name and the text of each schedule that is contested. */
+  /**
+   * The schedules whose stored definition another instance has marked as different from its own, each as its
+   * name and its text.
+   */
   readonly contested: ReadonlySet<string>;
 }
 

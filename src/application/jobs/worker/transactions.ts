@@ -41,7 +41,7 @@ export class TransactionRunner {
     this.#begin();
   }
 
-  /** How many attempts a queue should hold, judging by its latest transactions. */
+  /** Returns how many claimed attempts a queue should hold at once, based on its latest transactions. */
   windowOf(plan: QueuePlan): number {
     return this.#windows.get(plan) ?? limits.transactionsMax;
   }

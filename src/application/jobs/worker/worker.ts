@@ -225,7 +225,8 @@ export class JobWorker implements Drainable {
       if (!isStillOwned) this.#drop(attempt, 'The job was cancelled or taken over.');
     }
 
-    // A job that this instance owns without an attempt comes from a claim whose commit was not confirmed.
+    // Releases jobs that the database assigns to this instance but that have no attempt here. They come from
+    // a claim whose commit was never confirmed.
     const hasSameLease = member !== undefined && member === this.#lease.member;
     if (hasSameLease && strays.size > 0) {
       const jobs = { ids: [...strays], owner: member, isInterrupted: false };
@@ -237,8 +238,8 @@ export class JobWorker implements Drainable {
   }
 
   #drop(attempt: JobAttempt, why: string): void {
-    // On SQLite, a long transaction blocks the heartbeats and so lets its own lease expire. It blocks a
-    // takeover too, so its attempts may go on.
+    // On SQLite, a long transaction blocks this instance's heartbeats, so its lease expires. The same
+    // transaction also blocks any takeover, so the attempts can safely continue.
     const isBlockingOwnLease =
       this.#transactions.holdsWriteLock(attempt) && !this.#lease.isHeldBy(attempt.owner);
     if (isBlockingOwnLease) return;

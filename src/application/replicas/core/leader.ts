@@ -27,7 +27,9 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   readonly #checkMs: number;
   #replicas: readonly string[] = [];
   #leader: string | undefined;
-  /** The replica that each request is at, or undefined while it waits, in arrival order. */
+  /**
+   * Maps each request, in arrival order, to the replica that it was sent to, or to undefined while it waits.
+   */
   readonly #requests = new Map<Token, string | undefined>();
   /** The number of requests in flight at the leader. */
   #atLeader = 0;

@@ -7,13 +7,13 @@ export type Callers = readonly string[];
 
 /** The other services that may use each part of a service. It applies only under service identity. */
 export interface Allowed {
-  /** They may call on behalf of a user. The default is none. */
+  /** The services that may call on behalf of a user. The default is none. */
   readonly users?: Callers | undefined;
-  /** Their transactions may run the service's actions. The default is none. */
+  /** The services whose transactions may run this service's actions. The default is none. */
   readonly actions?: Callers | undefined;
-  /** They may read the service's events. The default is every service. */
+  /** The services that may read this service's events. The default is every service. */
   readonly events?: Callers | undefined;
-  /** They may use the protocol of `acceptConnections`, as replicas do. The default is none. */
+  /** The services that may use the protocol of `acceptConnections`, as replicas do. The default is none. */
   readonly connections?: Callers | undefined;
 }
 
@@ -26,7 +26,7 @@ export type CallerCheck = (request: Request) => void;
 
 /**
  * @internal `list` names the option for the error message. Without service identity every request passes,
- * except that a list that is given holds between the services of one process.
+ * except that an explicit list is still enforced between services in the same process.
  */
 export function callerCheck(callers?: Callers, list = 'the callers of this endpoint'): CallerCheck {
   const identity = clusterTls()?.identity;

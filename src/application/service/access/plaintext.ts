@@ -18,7 +18,8 @@ export function plaintextWarning(
     const url = URL.parse(address ?? '');
     return url?.protocol === 'http:' && !isLoopback(url.hostname.replace(/^\[|\]$/g, ''));
   });
-  // A public port is open for its clients, who do not have the key.
+  // A public port gets no warning, because it is exposed for external clients, which do not send the cluster
+  // key.
   if (remote === undefined && (isPublic || isLoopback(host))) return undefined;
   const way = remote === undefined ? `from other machines to ${host}` : `to ${remote}`;
   return `The cluster key travels unencrypted ${way}. ${plaintextAdvice}`;

@@ -66,7 +66,7 @@ export class PauseGate {
 
   #release(): void {
     if (this.isShut) return;
-    // Work that an earlier item drops during this loop is skipped.
+    // If running one item cancels a later one, the loop skips the cancelled item.
     for (const work of this.#held) {
       this.#held.delete(work);
       work();

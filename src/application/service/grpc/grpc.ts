@@ -112,7 +112,7 @@ export class GrpcTransport {
   #track(session: ServerHttp2Session): void {
     this.#sessions.add(session);
     session.once('close', () => this.#sessions.delete(session));
-    // A caller's bad frames end its own connection and nothing else.
+    // A session error, such as a malformed frame, is ignored: it ends only that caller's connection.
     session.on('error', () => {});
     const { host, limits } = this.#options;
     session.setTimeout(limits.http2IdleTimeoutMs, () => session.close());

@@ -43,7 +43,7 @@ export class ClientErrors {
     socket[lineSeen] = bytes.includes(lineFeed);
   }
 
-  /** Resets the record of whether a whole request line has arrived, once that request is complete. */
+  /** Resets the connection's "request line seen" flag once a request is complete. */
   noteRequest(socket: NotedSocket): void {
     if (socket[lineSeen] === true) socket[lineSeen] = false;
   }

@@ -27,7 +27,9 @@ export function decompressBody(request: FastifyRequest, body: Buffer): Buffer | 
   }
 }
 
-/** Brotli's default quality is meant for files that are compressed once. */
+/**
+ * Brotli's default quality is too slow for responses: it is meant for static files that are compressed once.
+ */
 const fastBrotli = { params: { [zlib.constants.BROTLI_PARAM_QUALITY]: 4 } };
 
 /** In order of preference, where the client has none. */
@@ -65,7 +67,7 @@ export function compressResponses(app: FastifyInstance): void {
     );
     const coding = preferredCoding(request.headers['accept-encoding'] ?? '');
     if (coding === undefined) return payload;
-    // A strong validator stands for the exact bytes.
+    // The ETag is made weak, because a strong ETag identifies the exact bytes, which compression changes.
     if (header('etag').startsWith('"')) reply.header('etag', `W/${header('etag')}`);
     reply.header('content-encoding', coding).removeHeader('content-length');
     return encoders[coding]?.(payload);

@@ -76,7 +76,7 @@ export function connectionAwareResponseClass(
   return Response as typeof http.ServerResponse;
 }
 
-/** `headers`: what `writeHead` was given, in any of its forms. */
+/** `headers` is the argument of `writeHead`, in any of the forms that it accepts. */
 function isEventStream(response: http.ServerResponse, headers: unknown): boolean {
   const given = (headers as http.OutgoingHttpHeaders | undefined)?.['content-type'];
   return String(given ?? response.getHeader('content-type')).startsWith('text/event-stream');

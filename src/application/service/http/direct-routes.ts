@@ -109,7 +109,7 @@ export class DirectRoutes {
     }
   }
 
-  /** Returns the last headers and the body. */
+  /** Returns the end of a response: the length, date and connection headers, followed by the body. */
   #textOf(body: string, isLast: boolean): string {
     const keptS = Math.floor(this.#options.limits.keepAliveTimeoutMs / 1_000);
     const connection = isLast ? 'close' : `keep-alive\r\nKeep-Alive: timeout=${keptS}`;

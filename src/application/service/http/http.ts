@@ -121,14 +121,20 @@ function onError(options: HttpOptions, error: unknown, request: FastifyRequest, 
   sendError(options, reply, response);
 }
 
-/** A request of Fastify's `inject` has passed no transport. */
+/**
+ * A request made with Fastify's `inject` bypasses the HTTP transport, so its `ServedRequest` is created here,
+ * exempt from admission control.
+ */
 function injected({ intake }: PortContext, { request, raw }: FastifyReply): ServedRequest {
   const served = intake.exempt({ method: request.method, target: request.url, headers: {} }, raw);
   served.end(0);
   return served;
 }
 
-/** A bug is logged even if the caller has left, unlike the errors that its leaving causes. */
+/**
+ * Whether the error was caused by the caller's disconnecting. Such errors are not logged, but a bug is, even
+ * if the caller has gone.
+ */
 function isDueToDisconnect(error: unknown, { raw }: FastifyRequest): boolean {
   if (!raw.socket.destroyed) return false;
   const { name, code } = Object(error) as NodeJS.ErrnoException;

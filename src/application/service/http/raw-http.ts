@@ -38,7 +38,10 @@ export function rawRequestParser(limits: ServiceLimits): (bytes: Buffer) => RawR
 const isUnusual = (name: string): boolean =>
   name === 'content-encoding' || name === 'expect' || name === 'set-cookie';
 
-/** Returns the status line, and the header that proves which service responds if the status needs it. */
+/**
+ * Returns the status line and, for statuses that require it, the echoed header that confirms which service
+ * responded.
+ */
 export function responseStatusLines(status: number, { headers }: RawRequest): string {
   const addressee = mustEchoAddressee(status) ? headers[addresseeHeader] : undefined;
   const line = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\n`;

@@ -17,7 +17,7 @@ export interface Colocation {
   readonly hasPort: boolean;
   readonly connections: ProcessConnections;
   readonly notificationRelay?: NotificationRelay | undefined;
-  /** Set for the service that stands for the whole process, in `/ready` and `/metrics`. */
+  /** Set for the one service whose `/ready` and `/metrics` report on the whole process. */
   readonly front?: Front | undefined;
 }
 
@@ -27,7 +27,7 @@ interface Front {
   withOthers(own: readonly Metric[]): Promise<Metric[]>;
 }
 
-/** @internal A running service, as the process that it shares sees it. */
+/** @internal A running service, as seen by the process that hosts it together with other services. */
 export interface ColocatedService extends RunningService {
   readonly context: ServiceContext;
   readonly isDatabaseReady: boolean;

@@ -65,7 +65,7 @@ export async function drainService(parts: DrainParts, timeoutMs?: number): Promi
     atMost(limits.drainTimeoutMs),
     finished(parts, Promise.all([closed, ending])),
   );
-  // Closing idle connections loses nothing.
+  // The warning is logged only if requests are in flight, because closing idle connections loses nothing.
   if (!isDone && inFlight(parts) > 0) log.warn('cut off', { under_way: inFlight(parts) });
   grpc?.destroy();
   listener.destroy();

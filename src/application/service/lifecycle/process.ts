@@ -23,7 +23,7 @@ class ProcessLifecycle {
   readonly #definition: ServiceDefinition;
   readonly #host: Host;
   readonly #log: Logger;
-  /** Started by `up`, or by another parent that holds a channel. */
+  /** Whether the process has an IPC channel to its parent, as it does under `up`. */
   readonly #hasParent = process.connected === true;
   readonly #signals = new Map<NodeJS.Signals, number>();
   #service: Pick<RunningService, 'drain'> | undefined;
@@ -71,8 +71,8 @@ class ProcessLifecycle {
   }
 
   /**
-   * Ctrl-C reaches the whole group: this process and its parent, which then sends it another signal. With a
-   * parent, therefore, only the same signal again counts as a second one.
+   * Ctrl-C signals the whole process group, and the parent then sends this process a further signal. So under
+   * a parent, only a repeat of the same signal counts as a second stop request.
    */
   #onSignal(signal: NodeJS.Signals): void {
     const count = (this.#signals.get(signal) ?? 0) + 1;
@@ -84,7 +84,7 @@ class ProcessLifecycle {
 
   async #stop(timeoutMs: number | undefined): Promise<void> {
     if (timeoutMs !== undefined) {
-      // An orphan exits in time, whatever delays the drain.
+      // An orphaned process must exit by its deadline, even if the drain hangs.
       setTimeout(() => process.exit(1), timeoutMs + limits.bugAnswerMs);
     }
     if (this.#isStopping) return;
@@ -102,7 +102,7 @@ class ProcessLifecycle {
 
   #crash(error: unknown): void {
     this.#log.fatal({ error: error instanceof Object ? error : String(error) });
-    // Log lines that still wait are written as the process exits.
+    // Buffered log lines are flushed when the process exits.
     process.exit(1);
   }
 

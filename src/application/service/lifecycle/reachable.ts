@@ -3,7 +3,9 @@ import type { Clock, Timer } from '../../../foundation/host/index.ts';
 
 const retryMs = 500;
 
-/** Tries to connect to `url` until that succeeds, then calls `done`. Returns a function that stops trying. */
+/**
+ * Polls `url` until it accepts a connection, then calls `done`. Returns a function that stops the polling.
+ */
 export function whenReachable(clock: Clock, url: string, done: () => void): () => void {
   const { hostname, port } = new URL(url);
   let timer: Timer | undefined;

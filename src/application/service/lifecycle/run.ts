@@ -15,7 +15,7 @@ export type RunOptions = Omit<StartOptions, 'env' | 'log' | 'onState' | 'onBug'>
  * - Under `holdfast db` it reports on its database or migrates it, without serving, and exits.
  */
 export async function runService(definition: ServiceDefinition, options: RunOptions): Promise<void> {
-  // `holdfast diff` takes the definition, and ends the process.
+  // `holdfast diff` subscribes to this channel to receive the definition, and then ends the process.
   const definitions = channel('holdfast:definition');
   if (definitions.hasSubscribers) return definitions.publish(definition);
 

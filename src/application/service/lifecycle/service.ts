@@ -169,7 +169,8 @@ export class Service implements ColocatedService {
 
     const registered = { host: announcedHost(this.#env), port: this.#port };
     this.#linkEndpoints?.start(registered, this.#registry.incarnation);
-    // An `HttpFront` writes its own responses, which do not echo the header that names the target service.
+    // A service with an `HttpFront` does not advertise that it echoes the target-service header, because the
+    // front writes its own responses without it.
     this.#registry.metadata = this.#listener?.hasFront
       ? this.metadata
       : { ...this.metadata, ...addresseeMetadata(this.name) };
@@ -285,7 +286,8 @@ export class Service implements ColocatedService {
     // Links would bypass the deliberate bugs of `--break`, which are Fastify hooks.
     if (this.#env.broken !== undefined) return;
     const { LinkEndpoints } = await import('../links/link-endpoints.ts');
-    // A definition that wraps `http` may add hooks and routes, which a client's request must not bypass.
+    // Gateways may forward over a link only if nothing wraps `http`, because a wrapper may add hooks and
+    // routes that a client's request must not bypass.
     const takesForwarded =
       unwrappedHttp === this.#definition.http && this.#definition.rewriteUrl === undefined;
     const { clusterKey } = this.#env;

@@ -46,8 +46,9 @@ const empty = {};
 const typedHeaders = { accept: envelopeType };
 
 /**
- * Carries typed calls over links. The handshake has checked the cluster key. Whatever is unusual is refused
- * unexecuted, and the caller sends it over HTTP, so that error responses have one source.
+ * Serves typed calls over links, whose handshake has already checked the cluster key. Any unusual request is
+ * refused without being executed, and the caller resends it over HTTP, so that error responses are produced
+ * in one place.
  */
 export class LinkEndpoints {
   readonly magic = linkMagic;

@@ -19,9 +19,12 @@ export class ConnectionUse {
   /** The number of the request whose response has `Connection: close`. */
   last = Number.POSITIVE_INFINITY;
   quietSinceMs: number;
-  /** Bytes read when the connection became idle, so that a partial request does not look like silence. */
+  /**
+   * The socket's byte count when the connection became idle. If it has grown, a partial request has arrived
+   * and the connection is not idle.
+   */
   quietBytes = 0;
-  /** HTTP/2 ends a connection in its own way. */
+  /** Set for an HTTP/2 connection, which the HTTP/2 server closes by its own protocol. */
   isHttp2 = false;
   /** An `HttpFront` has handed the connection to the Fastify app for one request. */
   isLent = false;

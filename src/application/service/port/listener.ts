@@ -84,7 +84,8 @@ export class PortListener {
         else if (read <= last) onRequest(request, response);
       },
     );
-    // `close` calls this, and it would cut connections that have a request in transit.
+    // `server.close` calls this method. It is disabled, because it would cut connections that have a request
+    // in transit.
     this.server.closeIdleConnections = () => {};
     this.server.maxConnections = limits.connectionsMax;
     this.server.maxHeadersCount = limits.headersMax;

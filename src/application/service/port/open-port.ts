@@ -18,8 +18,8 @@ export async function openPort(
 }
 
 /**
- * Throws as `openPort` would if the port is in use. It does not open the port even briefly, because a caller
- * would mistake that for the service.
+ * Throws as `openPort` would if the port is in use. It does not listen on the port even briefly, because a
+ * caller could connect and mistake that listener for the service.
  */
 export async function checkPort(host: string, port: number, withinMs: number): Promise<void> {
   const isTaken = await new Promise<boolean>((resolve) => {
@@ -28,7 +28,8 @@ export async function checkPort(host: string, port: number, withinMs: number): P
       resolve(hasResponse);
       socket.destroy();
     };
-    // Without a listener, a socket can connect to itself.
+    // If nothing listens on the port, TCP may connect the socket to itself, which does not mean that the port
+    // is in use.
     socket.once('connect', () => settle(socket.localPort !== port));
     socket.once('timeout', () => settle(false));
     socket.on('error', () => settle(false));

@@ -8,7 +8,7 @@ import { type Callers, callerCheck } from '../access/callers.ts';
 /** A custom protocol beside HTTP, which gets the connections that begin with `magic`. */
 export interface CustomProtocol {
   readonly magic: Uint8Array;
-  /** Takes the connection, its first bytes put back. */
+  /** Takes over the connection, after its first bytes have been put back into the stream. */
   readonly take: (socket: Socket) => void;
 }
 

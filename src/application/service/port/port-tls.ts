@@ -22,9 +22,9 @@ const recordHeaderBytes = 5;
 const recordBytesMax = 16_384;
 
 /**
- * What a connection may use: `member` everything, `client` the routes of a public service, and `probe` only
- * `/health` and `/ready` over HTTP/1.1. Without mutual TLS, the cluster key alone guards the platform's
- * endpoints.
+ * What a connection may access: `member` allows everything, `client` allows the routes of a public service,
+ * and `probe` allows only `/health` and `/ready` over HTTP/1.1. Without mutual TLS, the cluster key alone
+ * guards the platform's endpoints.
  */
 export type ConnectionAccess = 'member' | 'client' | 'probe';
 

@@ -3,7 +3,7 @@
 // fewer wake-ups of its peers.
 
 import type { Socket } from 'node:net';
-// The global would be replaced by the fake timers of a user's test.
+// `setImmediate` is imported, because fake timers in a user's test would replace the global one.
 import { setImmediate } from 'node:timers';
 
 /** Returns a function that defers `run` for an item until this turn of the event loop has read its input. */

@@ -22,7 +22,7 @@ const nothingWaits = (): void => {};
  */
 export class RequestIntake {
   readonly serving: PortContext;
-  /** The name of the service, and the one that it is registered by if it runs as a `command`. */
+  /** The service's own name and, if it runs as a `command`, the name under which it is registered. */
   readonly names: readonly string[];
   /** Shared with gRPC. */
   readonly admission: Admission;
@@ -70,7 +70,7 @@ export class RequestIntake {
     return this.#enter(head, response, this.#exemptSlot);
   }
 
-  /** Whether a request names another service, which had this address before. */
+  /** Whether a request is addressed to another service, which previously listened at this address. */
   isMisdirected(headers: IncomingHttpHeaders): boolean {
     const authority = (headers[':authority'] as string | undefined) ?? headers.host;
     return this.names.every((name) => isForAnotherService(name, headers[addresseeHeader], authority));

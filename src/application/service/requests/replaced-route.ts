@@ -3,7 +3,10 @@ import { type ReplacedAttempts, replacedAttemptsPath } from '../../../network/ca
 import { everyService } from '../access/callers.ts';
 import { keyGuard } from '../access/key.ts';
 
-/** Adds the route by which a caller says that it has replaced an attempt, which then must not commit. */
+/**
+ * Adds the route through which a caller reports that it has replaced an attempt with a retry. The replaced
+ * attempt must then not commit.
+ */
 export function addReplacedAttemptRoute(
   app: FastifyInstance,
   replaced: ReplacedAttempts,

@@ -87,7 +87,7 @@ export class ServedRequest {
     this.context.thrown = error;
 
     if (error instanceof AssertionFailure) {
-      // A caller that does not read its response must not keep a broken process alive.
+      // The timer ends the process after a failed assertion even if the caller never reads its response.
       const timer = host.clock.setTimer(limits.bugAnswerMs, () => this.#reportBug());
       this.#bug = { error, timer };
     } else if (response.status >= 500 && details.isDueToDisconnect !== true) {

@@ -31,7 +31,7 @@ export interface ServiceEnvironment {
    * changes with the file, so read it for each request, or use `keyHeaders`.
    */
   readonly clusterKey: string | undefined;
-  /** `HOLDFAST_METRICS_TOKEN`: opens `/metrics` and nothing else. */
+  /** `HOLDFAST_METRICS_TOKEN`: grants access to `/metrics` and to nothing else. */
   readonly metricsToken?: string | undefined;
   /** `HOLDFAST_FAULTS=on`: drills may inject faults. */
   readonly faults: boolean;
@@ -43,7 +43,7 @@ export interface ServiceEnvironment {
   readonly logFormat: LogFormat;
   /** `LOG_LEVEL` */
   readonly logLevel: LogLevel;
-  /** All variables as they are, for the service's own. */
+  /** All environment variables, unparsed, from which the service reads its own. */
   readonly variables: Variables;
 }
 

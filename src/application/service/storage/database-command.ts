@@ -20,7 +20,10 @@ export type DatabaseReport =
       readonly latest: number;
     } & Pick<DatabaseStatus, 'system' | 'servers'>);
 
-/** Only the service's own process knows its migrations, so `holdfast db` has it do the work and exit. */
+/**
+ * `holdfast db` starts the service's program to run the command and exit, because only that program knows its
+ * migrations.
+ */
 export async function runDatabaseCommand(
   command: string,
   definition: ServiceDefinition,

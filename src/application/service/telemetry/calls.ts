@@ -60,7 +60,8 @@ export function callMetrics(meter: Meter): Observe<CallsEvent> {
   };
   const callEnded = ({ service, operation, attempts: count, latencyMs, error }: CallEnded): void => {
     calls.of(service, error?.code).record(latencyMs / 1e3);
-    // Otherwise a service without instances would look like one without traffic.
+    // A call that made no attempt is recorded too. Otherwise a service without instances would look like one
+    // without traffic.
     if (count === 0) seriesOf(service, operation, undefined, error?.code).record(latencyMs / 1e3);
     if (count > 1) retries.of(service).add(count - 1);
   };

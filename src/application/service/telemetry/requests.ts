@@ -7,7 +7,7 @@ import type { Tracing } from './tracing.ts';
 export interface EndedRequest {
   readonly context: CallContext;
   readonly method: string;
-  /** A template, never the path itself: there are as many series as templates. */
+  /** The route template, never the actual path, because each distinct value creates a metric series. */
   readonly route: string | undefined;
   /** The request target. Its query is never exported. */
   readonly target: string;
@@ -137,7 +137,10 @@ export class RequestTelemetry {
   }
 }
 
-/** The methods of RFC 9110 and 5789. Clients may send any token, so others must not become series. */
+/**
+ * The methods of RFC 9110 and 5789. Clients may send any token as a method, so other values must not create
+ * metric series.
+ */
 const knownMethods = new Set([
   'GET',
   'HEAD',

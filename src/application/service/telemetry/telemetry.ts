@@ -89,7 +89,8 @@ export class ServiceTelemetry {
     const metrics = callMetrics(this.meter);
     const observe = (event: CallsEvent): void => {
       logs(event);
-      // The platform's own requests are not counted by the server either, so both sides agree.
+      // Calls to the platform's own endpoints are not counted, because the server does not count them either
+      // and both sides' metrics should agree.
       if ('path' in event && isAlwaysAnswered(event.path)) return;
       metrics(event);
       if (event.type === 'call-ended') tracing?.callEnded(event);

@@ -90,7 +90,8 @@ export class Tracing {
       if (context.calls === undefined) context.calls = [call];
       else context.calls.push(call);
     } else {
-      // A background call may fail for as long as a peer is down, so sampling it is enough.
+      // A failed background call is only sampled, not always kept, because it may fail repeatedly for as long
+      // as a peer is down.
       const isUsual = isUsualCall(call) || !isOfRequest(context);
       if (this.#keeps(context, isUsual, call.endedAtMs)) {
         this.#addCall(call, context, this.#wall.offsetMs());

@@ -34,7 +34,10 @@ import {
 import { isCancelling } from '../core/saga.ts';
 import type { SagaTree } from './tree.ts';
 
-/** Answers the request of a child, and leaves it due unless it has to wait. */
+/**
+ * Handles a child's request for a permission, or its report that it has ended. The child is left due to run,
+ * unless it has to wait.
+ */
 export async function handleChildRequest(tree: SagaTree, child: TransactionRecord): Promise<void> {
   const link = parentLinkOf(child);
   const { request } = link;
@@ -73,7 +76,8 @@ export async function parkUntilChildrenEnd(
 export async function advanceChildren(tree: SagaTree, family: ChildSagaFamily): Promise<void> {
   const starting = tree.isCompensating ? [] : takeChildrenToStart(family);
   for (const child of await tree.childrenAt(family, starting)) {
-    // The permissions that are already certain are stored with the child, which then need not request them.
+    // Permissions that are already certain to be granted are stored with the new child, so that it does not
+    // have to request them.
     parentLinkOf(child).isPivotGranted = family.isIrreversible;
     parentLinkOf(child).mustSucceed = family.isIrreversible && !family.collectsFailures;
     wake(child, tree.nowMs);

@@ -6,7 +6,10 @@ import type { LogTableAccess } from '../coordinator/table.ts';
 import type { ChildSagaFamily } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
 
-/** A family's id is random and is never shown, so a child's id does not reveal those of its siblings. */
+/**
+ * Derives a child's id from its family's id. That id is random and never exposed, so one child's id does not
+ * reveal its siblings' ids.
+ */
 export const childIdOf = (familyId: string, position: number): string =>
   hash('sha256', `${familyId} ${position}`).slice(0, 32);
 

@@ -35,7 +35,10 @@ export class TreeWriter {
     this.#parts = parts;
   }
 
-  /** Hands a saga's lease over to `change`, which is dropped if the lease is lost by then. */
+  /**
+   * Applies `change` under the saga's current lease. The change is discarded if the lease has been lost by
+   * the time it runs.
+   */
   async change(known: TransactionRecord, change: TreeChange): Promise<void> {
     const rootId = rootIdOf(known);
     const queue = this.#queues.get(rootId) ?? {

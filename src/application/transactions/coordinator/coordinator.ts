@@ -217,8 +217,8 @@ export class Coordinator {
 }
 
 /**
- * A repeated key would return the same failure, so its code changes from `unavailable` to `aborted`, which is
- * not retried.
+ * Changes the failure code from `unavailable` to `aborted`, which clients do not retry, because a retry with
+ * the same idempotency key would only return the same failure.
  */
 function spendKey(draft: TransactionRecord): void {
   if (draft.cause?.code !== 'unavailable') return;

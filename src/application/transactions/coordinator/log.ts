@@ -188,7 +188,7 @@ export class TransactionLog {
     // An idle coordinator does not write.
     if ((await this.#query(oldest, [cutoff, 1])).length === 0) return false;
 
-    // A root goes last, because its children are found through it.
+    // A root saga is deleted last, because its children are found through it.
     for (const table of this.hasChildren ? [this.children.name, this.familiesTable] : []) {
       const some = `SELECT id FROM ${table} WHERE key IN (${oldest}) LIMIT ?`;
       const text = `DELETE FROM ${table} WHERE id IN (${some}) RETURNING 1`;

@@ -70,7 +70,8 @@ export async function prepareCoordinator<Definitions extends TransactionDefiniti
   options: CoordinatorOptions = {},
 ): Promise<PreparedCoordinator<Definitions>> {
   const byName = new Map<string, TransactionDefinition>();
-  // A set is iterated to its end, including what is added meanwhile.
+  // Iterating a Set also visits the entries that are added during the loop, so the children of child sagas
+  // are found too.
   const all = new Set(Object.values(definitions));
   for (const definition of all) {
     for (const child of childSagasOf(definition)) all.add(child);

@@ -50,7 +50,8 @@ export class OutcomeWaiters {
     const isReady = (record: TransactionRecord): boolean => {
       if (record.finishedMs !== undefined) return true;
       if (record.kind === 'saga') return record.decision === undefined && isReached(record);
-      // A commit is reported after one attempt to announce it, so that usually no lock is left.
+      // A commit is reported to the caller only after one attempt to notify the participants, so that their
+      // locks are usually released by then.
       return record.decision === 'abort' || (record.decision === 'commit' && !record.isLeased);
     };
 

@@ -12,7 +12,7 @@ export const stepNamed = (
   name: string | undefined,
 ): StepDefinition | undefined => definition?.steps.find((step) => step.name === name);
 
-/** The name in the log of the step that code calls `name`. */
+/** Maps a step's name in the code to the name under which the log stores it. */
 export const storedNameOf = ({ steps }: TransactionDefinition, name: string): string =>
   steps.find(({ currentName }) => currentName === name)?.name ?? name;
 
@@ -100,7 +100,8 @@ export function skipExcluded(draft: TransactionRecord, nowMs: number, plan: Defi
       const values = { input: copyOf(inputOf(draft)), results: storedResults(definition, draft) };
       if (defined.when(contextWith(plan, draft, step.name, values))) return;
     } catch {
-      // The attempt evaluates the condition again, and records the error.
+      // If the condition throws, the step is not skipped. Its attempt evaluates the condition again, and
+      // records the error.
       return;
     }
     settle(draft, { type: 'skipped' }, nowMs);

@@ -79,6 +79,9 @@ function* stepsIn(
 
 const nameInCode = ({ name, currentName }: StepDefinition): string => currentName ?? name;
 
-/** The descriptor avoids the getter of a result that could not be stored, which then reads as undefined. */
+/**
+ * The value is read through its property descriptor, because a result that could not be stored has a getter
+ * that throws. Such a result reads as undefined.
+ */
 export const stepResultOf = (results: Results, step: StepDefinition): unknown =>
   Object.getOwnPropertyDescriptor(results, nameInCode(step))?.value;

@@ -167,7 +167,8 @@ export class TransactionRun {
     failed: (error: unknown) => StepOutcome,
   ): Promise<StepOutcome | undefined> {
     const { context, log } = this.#parts;
-    // On SQLite a renewal would need the very lock that the transaction is about to get.
+    // On SQLite the lease is not renewed while waiting, because a renewal needs the same write lock that this
+    // transaction is waiting for.
     const kind = `${this.#record.name}.${currentStep(this.#record)?.name}`;
     const hooks = log.isSqlite
       ? {}

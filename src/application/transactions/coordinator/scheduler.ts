@@ -24,8 +24,8 @@ export interface SchedulerOptions extends Pick<TransactionRunDependencies, 'cont
 const isDue = ({ dueMs }: TransactionRecord, nowMs: number): boolean => dueMs !== null && dueMs <= nowMs;
 
 /**
- * Whether a saga's owner has missed its lease renewals. Never true of a two-phase commit, which a takeover
- * aborts.
+ * Whether a saga's owner has missed its lease renewals. This is always false for a two-phase commit, because
+ * taking one over aborts it.
  */
 const isOwnerSilent: typeof isDue = (record, nowMs) =>
   record.kind === 'saga' &&

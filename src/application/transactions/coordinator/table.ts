@@ -79,8 +79,9 @@ export class RecordTable {
   }
 
   /**
-   * Like `updateWithin`, but it needs no result, because the statement fails if it cannot store the record.
-   * Another version makes it write NULL, which `isVersionConflict` recognizes. A lost row divides by zero.
+   * Like `updateWithin`, but the statement itself fails if it cannot store the record, so no result is
+   * needed. On a version mismatch it writes NULL, an error that `isVersionConflict` recognizes. If the row is
+   * missing, it divides by zero.
    */
   async updateOrFail(tx: LogTableAccess, record: TransactionRecord): Promise<void> {
     const version = `CASE WHEN ${isNextVersion} THEN excluded.version END`;

@@ -16,7 +16,8 @@ export const parentLinkOf = (child: TransactionRecord): ParentLink =>
   must(child.parent, 'the parent of a child');
 
 function isIrreversible({ isPivot, isFinal, hasEffect, state }: StepRecord): boolean {
-  // Only an operator skips a pivot, and thereby says that it has taken effect.
+  // A skipped pivot counts as having taken effect: only an operator can skip a pivot, and doing so declares
+  // that it has.
   if (isPivot === true && state === 'skipped') return true;
   return (isPivot === true || isFinal === true) && hasEffect === true;
 }

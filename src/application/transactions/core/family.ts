@@ -17,11 +17,11 @@ export interface ChildSagaFamily {
   active: number[];
   /** The active children that may take a step that cannot be undone. */
   pivotHolders: number[];
-  /** A child that has ended, or the parent itself, has taken such a step. */
+  /** Set once a finished child, or the parent itself, has taken a step that cannot be undone. */
   isIrreversible: boolean;
   /** The parent is aborted, so no further child starts. */
   isStopped?: boolean;
-  /** Set once the compensation has begun. It has yet to reach the children before this position. */
+  /** Set once compensation has begun. The children before this position have not been compensated yet. */
   compensatedFrom?: number;
   /** An effect of a child could not be compensated. */
   hasAbandoned?: boolean;
@@ -57,7 +57,7 @@ export function takeChildrenToCompensate(family: ChildSagaFamily): number[] {
 
   while (family.compensatedFrom !== undefined && family.compensatedFrom > 0 && hasRoom(family)) {
     family.compensatedFrom -= 1;
-    // One that is still active was cancelled when the compensation began.
+    // A child that is still active is not added again: it was cancelled when the compensation began.
     if (!family.active.includes(family.compensatedFrom)) family.active.push(family.compensatedFrom);
   }
   return family.active.slice(activeCount);

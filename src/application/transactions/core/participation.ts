@@ -9,9 +9,12 @@ export type ParticipationState = 'done' | 'refused' | 'compensated' | 'prepared'
 export type ParticipantAction =
   /** Runs the handler of the phase and stores the state. */
   | { readonly type: 'apply'; readonly state: ParticipationState }
-  /** Stores the state only: the action has not arrived, and must not run when it does. */
+  /**
+   * Stores the state without running a handler. The action's request has not arrived yet, and must not run if
+   * it arrives later.
+   */
   | { readonly type: 'bar'; readonly state: ParticipationState }
-  /** Responds as the record says. */
+  /** Repeats the response that the stored record implies. */
   | { readonly type: 'repeat' }
   | { readonly type: 'late' }
   /** The protocol cannot lead here, unless a database has lost data. */

@@ -92,7 +92,7 @@ export type StepState =
 export interface StepRecord {
   readonly name: string;
   readonly kind: StepKind;
-  /** A step with children is a pivot for as long as one of them is past its own. */
+  /** A step with children counts as a pivot for as long as any of them is past its own pivot. */
   isPivot?: boolean | undefined;
   /** Set once the step's children are stored. */
   familyId?: string;

@@ -115,7 +115,10 @@ function holdBack(record: TransactionRecord, nowMs: number, ownMax: number | und
 export const isCancelling = ({ isCancelled, decision }: TransactionRecord): boolean =>
   isCancelled === true && decision === undefined;
 
-/** Whether the saga was given up at a last remote step, which may yet turn out to have completed it. */
+/**
+ * Whether the saga was aborted at a final remote step that may still turn out to have succeeded, in which
+ * case the saga commits.
+ */
 export function mayStillCommit({ decision, isCancelled, steps }: TransactionRecord): boolean {
   const { kind, hasEffect, isInDoubt } = must(steps.at(-1), 'a step');
   return (
@@ -139,7 +142,8 @@ export function settle(
   delete record.interruptions;
 
   if (outcome.type === 'kept') {
-    // No step has been compensated, and no caller has been told of an outcome.
+    // It is safe to change the decision to commit: no step has been compensated, and no caller has been told
+    // an outcome.
     record.decision = 'commit';
     delete record.cause;
     complete(record, step, { ...outcome, type: 'done' });
@@ -260,7 +264,7 @@ export function abandon(record: TransactionRecord, step: StepRecord): void {
   step.hasEffect = false;
 }
 
-/** Withdraws the attempt that `proceed` has announced, so that any coordinator can make it at once. */
+/** Undoes the attempt that `proceed` has recorded, so that any coordinator can start the step at once. */
 export function withdrawAttempt(record: TransactionRecord, nowMs: number): void {
   if (record.parent?.request !== undefined) return;
 
@@ -317,7 +321,8 @@ function complete(
 ): void {
   record.failures = 0;
   if (outcome.type === 'skipped') {
-    // The step keeps `hasEffect`: an interrupted attempt may have run under another condition.
+    // `hasEffect` is left as it is, because an earlier, interrupted attempt may have run the step while its
+    // condition was different.
     step.state = 'skipped';
     return;
   }

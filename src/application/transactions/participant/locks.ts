@@ -72,7 +72,8 @@ export class Locks implements Guard {
   }
 
   async read<T>(read: () => Promise<T>, keysOf: (result: T) => readonly string[]): Promise<T> {
-    // The locks are read first: one that is released during the read would otherwise be missed.
+    // The locks are read before the data, because a lock that is released during the read would otherwise be
+    // missed.
     let held = (await this.#reader.selectFrom(this.#table).select(['key', 'id']).execute()) as Lock[];
     const endMs = this.#endMs();
 

@@ -89,7 +89,8 @@ export class Participant {
       if (phase === 'commit' && this.#unlocksLater(record.action)) await this.#unlock(request);
       return { type: isKept ? 'kept' : 'done', result, lost };
     } catch (error) {
-      // The coordinator gets only the message. Waiting for a lock or the database is no fault of the action.
+      // The failure is logged here, because the coordinator receives only its message. A wait for a lock or
+      // for the database is not the action's fault, and is not logged.
       const isBusy = error instanceof HoldfastError && error.code === 'unavailable';
       if (!isBusy) {
         this.#context.log.warn({

@@ -9,7 +9,10 @@ const Order = withDates(
   z.object({ stopsAt: z.string(), at: z.date(), cents: z.int().transform((n) => 2 * n) }),
 );
 
-/** While it is broken, no saga gets past its place. `extend` adds steps, as a later release would. */
+/**
+ * With `isBroken`, each saga gets stuck at the point that its `stopsAt` names. `extend` adds steps, as a
+ * later release would.
+ */
 export function inFlightShop(isBroken: boolean, extend = (saga) => saga) {
   const note =
     (what: string) =>

@@ -23,7 +23,8 @@ const commands: Partial<Record<ProcessAction, readonly string[]>> = {
 export function composeControl(compose: DockerCompose, rows: readonly DrilledProcess[]): DrillControl {
   /** The instances that were acted on since all were last healthy. */
   const touched = new Set<string>();
-  // Healing must not overtake an action that is in flight when the drill is interrupted.
+  // Actions are chained, so that recovery cannot run before an action that is still in flight when the drill
+  // is interrupted.
   let last: Promise<unknown> = Promise.resolve();
   const inTurn = <Result>(work: () => Promise<Result>): Promise<Result> => {
     const result = last.then(work);

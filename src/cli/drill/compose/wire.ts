@@ -5,11 +5,14 @@ import type { ClientOperation } from '../../../operations/topology/index.ts';
  * may be unable to reach the others. It is one JSON object a line, on the container's standard streams.
  */
 
-/** With this variable set to `version`, `holdfast drill` serves the protocol. */
+/** If this variable is set to `drillProtocolVersion`, `holdfast drill` serves the protocol. */
 export const drillClientsVariable = 'HOLDFAST_DRILL_CLIENTS';
 export const drillProtocolVersion = '1';
 
-/** Precedes each line of the container, so that clients may print lines of their own. */
+/**
+ * The prefix of each protocol line that the container prints, which distinguishes it from the clients' own
+ * output.
+ */
 export const drillLinePrefix = 'holdfast-drill ';
 
 export type DrillClientsCall =

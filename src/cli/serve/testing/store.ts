@@ -9,7 +9,7 @@ export default implement(Store, {
   database: { migrations: ['CREATE TABLE notes (id TEXT PRIMARY KEY)'] },
   publishes: [Stored],
   handlers: {
-    // It changes its input at once, and its output after it has responded.
+    // This handler mutates its input at once, and mutates its output after it has responded.
     keep(note) {
       note.tags.push('by the callee');
       kept = note;

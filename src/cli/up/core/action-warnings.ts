@@ -31,7 +31,8 @@ function lonelyText(row: ProcessRow, rows: readonly ProcessRow[], meant: readonl
   if (role !== 'service' && role !== 'gateway') return [];
   const siblings = rows.filter((other) => other.service === service);
   const serving = siblings.filter(({ state, weight }) => state === 'ready' && weight !== 0);
-  // Only a service's first target gets a warning: when a later one stops, the earlier ones are back.
+  // Only the first targeted instance of a service gets a warning, because the earlier ones are running again
+  // by the time a later one stops.
   const isFirst = meant.find((other) => other.service === service) === row;
   if (serving.length !== 1 || serving[0] !== row || !isFirst) return [];
   const who =

@@ -9,7 +9,7 @@ import { sanitizeLine } from '../../terminal/safe-line.ts';
 export class CrashOutput {
   readonly #lines: { readonly text: string; readonly error: boolean }[] = [];
 
-  /** `error`: it came from standard error. */
+  /** `error` is true if the line came from standard error. */
   add(text: string, error: boolean): void {
     if (text.trim() === '') return;
     this.#lines.push({ text, error });

@@ -65,7 +65,8 @@ export interface SupervisorView {
   /** The number of restarts. */
   readonly restarts: number;
   /**
-   * Consecutive unrequested exits, none after a steady run. 0 means that the process is not crash-looping.
+   * The number of consecutive unrequested exits, which is reset once the process has run stably. 0 means that
+   * it is not crash-looping.
    */
   readonly failures: number;
   readonly lastExit: ProcessExit | undefined;

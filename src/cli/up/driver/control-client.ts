@@ -100,8 +100,8 @@ async function connectAt(folder: string, record: RunRecord, port: number): Promi
 const startWaitMs =
   limits.drainMaxMs + limits.killWaitMaxMs + limits.readyWaitMaxMs + limits.listedWaitMaxMs;
 /**
- * Returns the timeout of an action. Restarts get longer, because they are sequential, unlike all other
- * actions.
+ * Returns the timeout of an action. A restart gets longer, because it handles the instances one at a time,
+ * while all other actions run concurrently.
  */
 const actWaitMs = ({ action }: ActionRequest): number =>
   action === 'restart' ? limits.restartAllMaxMs : startWaitMs + limits.controlTimeoutMs;

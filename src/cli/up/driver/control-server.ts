@@ -36,7 +36,10 @@ export async function startControlServer(
   key: string,
   controlled: ControlOperations,
 ): Promise<{ server: Server; port: number }> {
-  /** Unauthenticated connections, oldest first. They can never lock out a client that has the key. */
+  /**
+   * The unauthenticated connections, oldest first. They are limited, so that they cannot lock out a client
+   * that has the key.
+   */
   const unauthenticated = new Set<Socket>();
   const server = createServer({ connectionsCheckingInterval: limits.controlCheckMs });
   server.on('request', async (request, response) => {

@@ -35,7 +35,8 @@ export async function startDrill(
     const complaints = new LineSplitter((line) => {
       complaint ||= line;
     });
-    // The child's first line reports that the drill has begun. Later events come through the control server.
+    // The child's first line of output reports that the drill has begun. Later events come through the
+    // control server.
     child.stdout.once('data', () => {
       resolve({});
       child.stdout.resume();

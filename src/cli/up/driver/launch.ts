@@ -15,7 +15,7 @@ export const typeScriptArguments = [
   new URL('../../../entries/register/index.ts', import.meta.url).href,
 ];
 
-/** What a flag of `up` adds to the start of a process. */
+/** The additions that options of `up` make to the way a process is launched. */
 export interface LaunchExtras {
   readonly nodeOptions?: readonly string[];
   readonly variables?: Readonly<Record<string, string>>;

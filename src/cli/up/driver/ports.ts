@@ -61,7 +61,7 @@ async function tryAll<Wanted extends PortRequest>(
 ): Promise<Attempt<Wanted>[]> {
   const attempts = wanted.map((spec): Attempt<Wanted> => ({ spec, port: spec.port }));
   const servers: Server[] = [];
-  // Fixed ports are tried first, so that they are not handed out as free ones.
+  // Fixed ports are tried first, so that none of them is assigned to a process that asked for any free port.
   for (const attempt of attempts.toSorted((one, other) => other.port - one.port)) {
     for (const port of attempt.port === 0 ? candidates(reserved) : [attempt.port]) {
       const server = createServer().listen({ host, port, exclusive: true });

@@ -61,8 +61,8 @@ export async function claimFolder(
     const holder = found.kind === 'record' ? found.record : undefined;
     if (holder !== undefined && isAlive(holder) && (await responds(holder))) return { ok: false, holder };
     if (found.kind === 'unreadable') {
-      // A file system error, which has a code, is thrown. A parse error is waited out, since `up` repairs the
-      // file.
+      // A file system error, which has a code, is thrown. A parse error is retried, because the running `up`
+      // repairs the file.
       if (codeOf(found.error) !== undefined) throw found.error;
       if (performance.now() - startedMs < limits.recordHealMaxMs) {
         await setTimeout(limits.portPollMs);
@@ -88,7 +88,7 @@ export function writeRunRecord(folder: string, record: RunRecord): boolean {
   return true;
 }
 
-/** Keeps the record intact until the returned function is called. */
+/** Rewrites the run file whenever it is removed or corrupted, until the returned function is called. */
 export function keepRunRecord(folder: string, record: RunRecord): () => void {
   const timer = setInterval(() => {
     try {
@@ -108,11 +108,14 @@ export function releaseFolder(folder: string, id: string): void {
   try {
     unlinkSync(runFileOf(folder));
   } catch {
-    // The next `up` detects that this process has exited.
+    // A failure is harmless, because the next `up` detects that this process has exited.
   }
 }
 
-/** Removes the record of `deadId`. Another `up` may have replaced it meanwhile: then that one is put back. */
+/**
+ * Removes the run record of the dead `up` with id `deadId`. If another `up` has replaced the record
+ * meanwhile, that newer record is restored.
+ */
 function setAside(folder: string, deadId: string | undefined, ownId: string): boolean {
   const aside = `${runFileOf(folder)}.${ownId}.dead`;
   try {

@@ -25,7 +25,8 @@ export class PausableClock {
   /** Returns how long the clock has stood still in total. */
   stoppedMs(): number {
     const nowMs = machineMs();
-    // Until the limit that was last read, the total cannot have changed.
+    // The file is not read again before the last known limit is reached, because the clock cannot have
+    // stopped until then.
     const [knownLimitMs = 0] = this.#state;
     if (nowMs > knownLimitMs || knownLimitMs === Number.POSITIVE_INFINITY) this.#read();
     const [limitMs = 0, earlierMs = 0] = this.#state;

@@ -13,7 +13,8 @@ const stoppedBeforeMs = clock.stoppedMs();
 let latestMs = 0;
 
 performance.now = () => {
-  // The two clocks are read a moment apart, which must not make time run backwards.
+  // The maximum keeps time from running backwards, which could happen because the two clocks are read a
+  // moment apart.
   latestMs = Math.max(latestMs, realNow() - (clock.stoppedMs() - stoppedBeforeMs));
   return latestMs;
 };

@@ -10,7 +10,7 @@ export class RoutesFile {
   readonly #file: string;
   #text = '';
 
-  /** Whether there is a gateway, and it has no config file of the user's. */
+  /** Whether the file is needed: there is a gateway, and the user has not given it a config file. */
   static isNeeded(specs: readonly ProcessSpec[], environment: NodeJS.ProcessEnv): boolean {
     return (
       !environment[fileVariable] && specs.some(({ role, env }) => role === 'gateway' && !env[fileVariable])

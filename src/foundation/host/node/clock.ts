@@ -8,7 +8,9 @@ import type { Faults } from '../faults.ts';
 /** The longest delay Node takes; it fires anything longer at once. */
 const nodeDelayMsMax = 2 ** 31 - 1;
 
-/** Cancelled timers may stay in the queue up to this many, or up to as many as there are live ones. */
+/**
+ * Cancelled timers may stay in the queue until they exceed both this number and the number of live timers.
+ */
 const cancelledKeptMax = 1024;
 
 /**
@@ -34,7 +36,8 @@ export class NodeClock implements Clock {
   #live = 0;
   #wake: NodeJS.Timeout | NodeJS.Immediate | undefined;
   #wakeMs = Number.POSITIVE_INFINITY;
-  // One wake-up serves many timers, so it must not run in the async context of the one that armed it.
+  // The Node timer runs outside any async context, because one wake-up serves many timers and must not
+  // inherit the context of the one that set it.
   readonly #outside = AsyncLocalStorage.snapshot();
   readonly #onWake = (): void => this.#fireDue();
 
@@ -52,7 +55,7 @@ export class NodeClock implements Clock {
 
   setTimer(delayMs: number, fire: () => void): Timer {
     const nowMs = performance.now();
-    // `!(a > b)` also turns NaN into 0.
+    // Comparing with `> 0` also treats a NaN delay as 0.
     const dueMs = delayMs > 0 ? nowMs + delayMs : nowMs;
     const timer = new NodeTimer(dueMs, this.#sequence++, fire, this.#onCancel);
     if (delayMs >= stagedDelayMsMin) {
@@ -136,7 +139,7 @@ class NodeTimer implements Timer {
     return this.#fire !== undefined;
   }
 
-  /** Returns the callback, once, and ends the timer. */
+  /** Deactivates the timer and returns its callback, which can be taken only once. */
   take(): () => void {
     const fire = this.#fire as () => void;
     this.#fire = undefined;

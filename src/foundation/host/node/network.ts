@@ -66,7 +66,7 @@ export class NodeNetwork implements Network {
   }
 
   connect(address: Address, handlers: ConnectionHandlers): Connection {
-    // A TLS socket cannot wait to connect: a fault holds back its bytes and events instead.
+    // A TLS socket cannot postpone connecting, so an injected fault holds back its bytes and events instead.
     const isDialled = clusterTls() !== undefined || isLocalHost(address.host);
     const socket = isDialled ? dial(address, { allowHalfOpen: true }) : new Socket({ allowHalfOpen: true });
     socket.setNoDelay(true);

@@ -53,7 +53,7 @@ const legendTop = 44;
 const eventColors = ['#c62828', '#8a8f94'] as const;
 const characterWidth = 6.2;
 const labelHeight = 13;
-/** A line is broken at a gap that exceeds both this share of the duration and `gapSteps`. */
+/** A line is interrupted at a gap that exceeds both this fraction of the total duration and `gapSteps`. */
 const gapShare = 1 / 60;
 /** The shortest gap, as a multiple of the median interval between points. */
 const gapSteps = 1.5;

@@ -4,8 +4,9 @@ import type { Metric, MetricInfo, ValuePoint } from './metric.ts';
 import { type AttributeValue, attributesOf, Counter, Family, Histogram } from './series.ts';
 
 /**
- * Histogram bounds in seconds: OpenTelemetry's for request durations, with finer ones below its first bucket,
- * where most responses are, and above 1 s, so that the default deadline does not read as 2.5 s.
+ * Histogram bounds in seconds. They extend OpenTelemetry's bounds for request durations with finer ones below
+ * its first bucket, where most responses fall, and just above 1 s, so that a call that reaches the default
+ * deadline is not reported as 2.5 s.
  */
 export const durationBounds: readonly number[] = [
   0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 1.1, 1.5, 2.5, 5, 7.5,

@@ -25,7 +25,7 @@ export function logRecordJson({ wallMs, level, text, fields, bound, trace }: Log
 function fieldsText(fields: LogFields, bound: Attributes): string {
   let text = '';
   for (const name in fields) {
-    // The line overrides a field of its logger.
+    // A field of this line overrides a logger field of the same name, so the slow path merges them.
     if (name in bound) return attributesJson(flattenLogFields(fields, bound));
     const value = fields[name];
     if (value !== null) text += attributeJson(name, flattenLogValue(value));

@@ -39,7 +39,10 @@ function startOf(name: string): string {
   return text;
 }
 
-/** Converts fractional milliseconds to nanoseconds since the epoch, as text because a number is too small. */
+/**
+ * Converts fractional milliseconds to nanoseconds since the epoch. The result is a string, because a
+ * JavaScript number lacks the precision.
+ */
 export function unixNano(ms: number): string {
   const whole = Math.floor(ms);
   return `${whole}${String(Math.floor((ms - whole) * 1e6)).padStart(6, '0')}`;

@@ -2,7 +2,10 @@ import { limits } from '../limits.ts';
 
 /** @internal The settings of head sampling. */
 export interface SamplerSettings {
-  /** The share of traces, from 0 to 1. It goes by trace id, so every process keeps the same ones. */
+  /**
+   * The fraction of traces to keep, from 0 to 1. The decision depends on the trace id, so every process keeps
+   * the same traces.
+   */
   readonly ratio: number;
   /** Whether the caller's sampling decision is followed. */
   readonly followsParent: boolean;

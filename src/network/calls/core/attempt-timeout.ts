@@ -27,7 +27,9 @@ export class AttemptTimeout {
     return Math.max(limits.hedgeAfterMinMs, p95Ms);
   }
 
-  /** Whether the wait has reached the median latency. A shorter one says nothing about an instance. */
+  /**
+   * Whether the wait has reached the median latency. A shorter wait is no evidence that the instance is slow.
+   */
   isLong(waitedMs: number, nowMs: number): boolean {
     const usualMs = this.#latencies.quantile(0.5, nowMs);
     return usualMs === undefined || waitedMs >= usualMs;

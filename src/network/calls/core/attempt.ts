@@ -60,8 +60,8 @@ export class Attempt<Token> {
   }
 
   /**
-   * Restarts the timing after a request chunk is sent. `isKept` means that the caller has yet to supply the
-   * next chunk.
+   * Restarts the attempt's timing after a request chunk is sent. `isKept` means that the attempt is waiting
+   * for the caller to supply the next chunk.
    */
   keepWaiting(isKept: boolean, nowMs: number): void {
     this.#countFrom(nowMs);

@@ -36,7 +36,10 @@ export class Breaker {
     this.#transition('closed');
   }
 
-  /** Whether a call may be the probe. A non-retryable call is used only if no retryable one has come. */
+  /**
+   * Whether a call may be used as the probe. A non-retryable call is used only after `probePatienceMs` has
+   * passed without a retryable one.
+   */
   takesProbe(isRepeatable: boolean, nowMs: number): boolean {
     if (this.state === 'closed' || this.isProbing) return false;
     return nowMs >= this.probeAtMs + (isRepeatable ? 0 : limits.probePatienceMs);

@@ -1,6 +1,9 @@
 import type { Call } from './call.ts';
 
-/** The calls in flight, as an intrusive list: a Set cost a third of the throughput in garbage collection. */
+/**
+ * The calls in flight, as an intrusive linked list. With a Set, garbage collection would cost a third of the
+ * throughput.
+ */
 export class CallList<Token> {
   #first: Call<Token> | undefined;
 

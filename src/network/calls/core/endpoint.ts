@@ -14,7 +14,10 @@ export class Endpoint {
   instance: Instance;
   inFlight = 0;
   streams = 0;
-  /** Attempts in flight that are not waiting for response headers, which have arrived or may never arrive. */
+  /**
+   * The number of attempts in flight that are not waiting for response headers, either because the headers
+   * have arrived or because they may never arrive.
+   */
   #responding = 0;
   readonly breaker = new Breaker();
   readonly recent = new RecentOutcomes();
@@ -35,7 +38,10 @@ export class Endpoint {
   #rampEndsMs = Number.NEGATIVE_INFINITY;
   #refusals = 0;
   #refusedAtMs = Number.NEGATIVE_INFINITY;
-  /** The last response, or the first call after an idle period. Streams do not count: they may be silent. */
+  /**
+   * When the instance's current silence began: at its last response, or at the first call after an idle
+   * period. Streams do not count, because they may be silent legitimately.
+   */
   #silentSinceMs = Number.NEGATIVE_INFINITY;
 
   /** A new instance starts with the latency of its peers, so that it is neither flooded nor starved. */
@@ -85,7 +91,10 @@ export class Endpoint {
     return this.#refusals > 0;
   }
 
-  /** Records the first attempt after a backoff, and keeps others away while that one tests the instance. */
+  /**
+   * Records the first attempt after a backoff, and keeps other calls from choosing the instance while that
+   * attempt tests it.
+   */
   tryAgain(nowMs: number): void {
     this.avoidUntilMs = nowMs + limits.connectTimeoutMs;
   }

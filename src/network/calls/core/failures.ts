@@ -65,7 +65,10 @@ export function attemptTimeoutError<Token>(attempt: Attempt<Token>, nowMs: numbe
   return new HoldfastError('deadline_exceeded', text, { cause: attempt.call.lastError });
 }
 
-/** Replaces a refusal that another attempt of the same write may have caused. */
+/**
+ * Returns an "outcome unknown" error in place of a refusal, because another attempt of the same write may
+ * have succeeded and caused the refusal.
+ */
 export function unknownWriteOutcomeError<Token>(
   { call, endpoint }: Attempt<Token>,
   status: number,

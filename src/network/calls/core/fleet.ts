@@ -167,7 +167,9 @@ export class InstanceSelector {
     if (why !== undefined) this.#eject(endpoint, why, nowMs);
   }
 
-  /** When all non-ejected instances are silent, an ejected one may have recovered. */
+  /**
+   * Restores an ejected instance if all the others keep timing out, because it may have recovered meanwhile.
+   */
   #restoreIfAllSilent(silent: Endpoint, nowMs: number): void {
     if (silent.silences < limits.silencesInARow) return;
     const speaks = (other: Endpoint): boolean =>
@@ -245,8 +247,8 @@ export class InstanceSelector {
       if (!endpoint.breaker.takesProbe(isRepeatable, nowMs)) continue;
       if (nowMs < endpoint.avoidUntilMs || this.isFull(endpoint)) continue;
       if (terms.isStream === true) {
-        // A stream may be silent for hours and so cannot be a probe. With only streams, the instance is
-        // restored unprobed.
+        // A stream may be silent for hours, so it cannot serve as a probe. If all calls are streams, the
+        // instance is restored without a probe.
         this.#restore(endpoint, 'no call came that could be its probe', nowMs);
         return undefined;
       }

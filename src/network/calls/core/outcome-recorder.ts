@@ -89,9 +89,10 @@ export class OutcomeRecorder {
   }
 
   /**
-   * Whether the instance had enough time to respond. A deadline may be short, so it counts only after the
-   * median latency; a cancellation counts only after nearly all responses would have arrived. The duration of
-   * a stream, or of a body that is still arriving, does not count.
+   * Whether the instance had enough time to respond, so that its silence counts against it. An expired
+   * deadline may have been short, so it counts only after the median latency. A cancellation counts only
+   * after nearly all responses would have arrived. Time spent on a stream, or on a body that is still
+   * arriving, does not count.
    */
   #isSilent(attempt: Attempt<unknown>, why: AbortCause, nowMs: number): boolean {
     const { call, isResponding, sending } = attempt;
@@ -142,12 +143,14 @@ export class OutcomeRecorder {
       this.#fleet.probed(endpoint, false, `as a probe, ${why}`, nowMs);
       return;
     }
-    // The call already failed elsewhere, so the request may be at fault. Counting it would let a few requests
-    // that always fail single out the instance that receives the retries.
+    // The call already failed at another instance, so the request itself may be at fault. If this failure
+    // counted, a few requests that always fail would make the instance that receives their retries look
+    // unhealthy.
     if (isEcho) return;
     const saysNothing = call.terms.isStream === true || attempt.isResponding;
     const waitedMs = saysNothing ? 0 : nowMs - attempt.sentAtMs;
-    // A failure can only raise the latency estimate, because a fast one says nothing about real responses.
+    // A failure may raise the latency estimate but never lower it, because a fast failure says nothing about
+    // the latency of real responses.
     if (waitedMs > endpoint.latency.at(nowMs)) endpoint.latency.sample(waitedMs, nowMs);
     endpoint.failed(nowMs);
     endpoint.recent.record(false, attempt.sentAtMs, nowMs);

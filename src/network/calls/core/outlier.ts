@@ -13,9 +13,9 @@ const withPrior = ({ good, bad }: OutcomeCounts): OutcomeCounts => ({
 });
 
 /**
- * Whether an instance fails clearly more often than its peers do: one-sided z-test for two proportions. A
- * request that fails wherever it goes makes all of them fail alike, and must not cost the service its
- * instances.
+ * Whether an instance fails significantly more often than its peers, by a one-sided z-test for two
+ * proportions. The comparison is relative, so a request that fails at every instance gets none of them
+ * ejected.
  */
 export function failsMoreThanPeers(own: OutcomeCounts, peers: OutcomeCounts): boolean {
   const known = withPrior(peers);

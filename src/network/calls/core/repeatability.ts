@@ -1,14 +1,18 @@
 /**
- * @internal When a request that may have taken effect is sent again. An idempotent write that lands after a
- * later write still undoes it, so the method alone does not allow a copy while the original may be running.
+ * @internal When a request that may have taken effect can be sent again. The HTTP method alone does not allow
+ * a resend while the original may still be running, because even an idempotent write undoes a later write if
+ * it arrives after it.
  */
 export type Repeatability =
   | 'never'
   /** PUT and DELETE: after a lost connection or a failure response, but not after a timeout. */
   | 'after-failure'
-  /** A write that the user has declared repeatable: also when it is slow. */
+  /** A write that the user has declared idempotent. It is also resent when it is merely slow. */
   | 'declared'
-  /** A read or a keyed operation. No attempt changes what another one responds. */
+  /**
+   * A read, or an operation with an idempotency key. It can always be resent, because no attempt changes the
+   * response of another.
+   */
   | 'always';
 
 const readMethods: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE']);
@@ -21,7 +25,10 @@ export function repeatabilityOf(method: string, idempotent: boolean | undefined)
   return method === 'PUT' || method === 'DELETE' ? 'after-failure' : 'never';
 }
 
-/** Whether each of several attempts may take effect, and so cause another one to be refused. */
+/**
+ * Whether the request is a write without an idempotency key. Each of its attempts may take effect, and so
+ * cause another to be refused.
+ */
 export function isUnkeyedWrite(repeatability: Repeatability | undefined): boolean {
   return repeatability === 'after-failure' || repeatability === 'declared';
 }

@@ -63,7 +63,8 @@ export class RetryPolicy {
     const { call } = attempt;
     const hasRival = call.second !== undefined;
     const isBehindOverdue = attempt === call.second && call.first?.isOverdue === true;
-    // The hedged attempt may still fail, and then a third instance is needed.
+    // If a hedged attempt is in flight, the check is repeated later, because that attempt may still fail and
+    // a third instance is then needed.
     attempt.dueMs = hasRival && !isBehindOverdue ? nowMs + attempt.patienceMs : Number.POSITIVE_INFINITY;
     return (!hasRival || isBehindOverdue) && this.affordsMove(attempt, nowMs);
   }

@@ -15,7 +15,10 @@ export class InstanceList {
    * ejected; failing that, draining ones.
    */
   #eligible: readonly Endpoint[] = [];
-  /** Until this time no instance counts as warmed up, because the first ones have only just appeared. */
+  /**
+   * No instance counts as warmed up before this time, because the service's first instances have only just
+   * appeared.
+   */
   #coldUntilMs = Number.NEGATIVE_INFINITY;
 
   get endpoints(): ReadonlyMap<string, Endpoint> {
@@ -71,7 +74,7 @@ export class InstanceList {
     for (const endpoint of this.#eligible) endpoint.share = endpoint.instance.weight / heaviest;
     const newcomers = ready.filter((endpoint) => !wereReady.has(endpoint));
     if (newcomers.length === ready.length) this.#coldUntilMs = nowMs + limits.slowStartMs;
-    // Slow start needs warm instances to take the new one's share of the load.
+    // Slow start applies only if warm instances exist to absorb the load that the new one does not take.
     if (nowMs >= this.#coldUntilMs) for (const endpoint of newcomers) endpoint.warmUp(nowMs);
   }
 }

@@ -106,7 +106,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
       case 'committed':
         return this.#thenAdmit(this.#committed(event.attempt, !!event.isStream, event.nowMs), event.nowMs);
       case 'kept-waiting':
-        // A timer that is set for an earlier time fires early, which is harmless.
+        // The call's timer is not reset. It may then fire early, which is harmless.
         event.attempt.keepWaiting(event.isKept, event.nowMs);
         return [];
       case 'woken':
@@ -287,8 +287,9 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
   }
 
   /**
-   * Tries another instance while the first attempt keeps running: if the request is slow everywhere, that one
-   * responds first. A second attempt that is overdue too makes way for the third.
+   * Sends the call to another instance while the first attempt keeps running, because if the request is slow
+   * everywhere, the first attempt will respond first. If the second attempt becomes overdue too, a third
+   * replaces it.
    */
   #sendInParallel(attempt: Attempt<Token>, nowMs: number): Effects<Token> {
     const { call } = attempt;
@@ -356,7 +357,8 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     for (let call = this.#queue.at(place); call !== undefined; call = this.#queue.at(place)) {
       const isLate = nowMs >= call.deadlineMs;
       const chosen = isLate ? undefined : this.fleet.choose(call, nowMs);
-      // An untried call could use any instance, so there is no capacity for the calls behind it either.
+      // A call with no earlier attempts can use any instance. If even it finds no capacity, neither will the
+      // calls behind it.
       if (chosen === 'busy' && call.tried === undefined) break;
       if (chosen === 'busy') place += 1;
       else effects.push(...(isLate ? this.#late(call) : this.#place(call, chosen, nowMs)));

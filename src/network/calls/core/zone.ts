@@ -2,8 +2,9 @@ import { limits } from '../limits.ts';
 import type { Endpoint } from './endpoint.ts';
 
 /**
- * Returns the instances in the local zone if at least half of their weight is usable and they have at least
- * half a fair share of all zones. Otherwise returns all. Overflow goes to other zones anyway.
+ * Returns the instances in the local zone if at least half of their weight is usable, and their weight is at
+ * least half of a zone's fair share. Otherwise returns all instances. Calls that exceed the local zone's
+ * capacity go to other zones in either case.
  */
 export function preferredZone(
   usable: readonly Endpoint[],

@@ -92,8 +92,8 @@ export class AttemptTarget implements Target {
   }
 
   /**
-   * Returns the other attempts that may have made the write. After a resend that includes this one, whose
-   * first request may have been executed.
+   * Returns the other attempts that may have executed the write. After a resend, the list includes this
+   * attempt, because its first request may have been executed.
    */
   #otherWrites(): readonly Target[] {
     const { possibleWrites = [] } = this.#attempt.call.token;

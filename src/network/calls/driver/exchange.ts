@@ -17,7 +17,10 @@ export interface Target {
   readonly attempt: number;
   /** The span id of this attempt. */
   readonly spanId: string;
-  /** Whether the deadline has passed for the instance, which receives it in whole milliseconds. */
+  /**
+   * Whether the deadline has passed from the instance's point of view. The instance receives the deadline in
+   * whole milliseconds.
+   */
   readonly isLate: boolean;
   /**
    * Requests a resend to the same instance after the connection broke without a response. Returns the attempt

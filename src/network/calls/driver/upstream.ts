@@ -286,7 +286,7 @@ export class UpstreamDriver implements Upstream {
   }
 
   settled(attempt: Attempt<Exchange>, outcome: Outcome): void {
-    // The attempt was aborted in this step, which has been reported already.
+    // The attempt was aborted in the current step, and its end has already been reported.
     if (!attempt.isInFlight) return;
     const { nowMs } = this;
     this.#eventAtMs = nowMs;

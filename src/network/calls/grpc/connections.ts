@@ -5,10 +5,10 @@ import type { Instance } from '../discovery.ts';
 import { limits } from '../limits.ts';
 
 /**
- * The HTTP/2 connections to the instances that this process calls over gRPC. A broken one is replaced.
- * An instance gets a further one while the others are busy: node:http2 writes once for each read of a
- * connection, so over a single one the caller and the server would take turns.
- * @internal
+ * The HTTP/2 connections to the instances that this process calls over gRPC. A broken connection is replaced.
+ * An instance gets another connection while its existing ones are busy, because node:http2 writes once per
+ * read on a connection, so with a single one the caller and the server would alternate instead of working in
+ * parallel. @internal
  */
 export class GrpcConnections {
   readonly #connections = new Map<string, GrpcConnection[]>();

@@ -17,9 +17,10 @@ export interface StreamRequest {
 }
 
 /**
- * A streaming gRPC call. Request messages are read only once a connection is established. After that the call
- * moves only if the instance refuses it while its first messages are still kept. Its outcome is known when it
- * ends, but its latency is the time to the first message, because the application decides its duration.
+ * A streaming gRPC call. Request messages are read only once a connection is established. After that, the
+ * call is retried at another instance only if this one refuses it while its first messages are still
+ * buffered. Its outcome is known when it ends, but its latency is the time to the first message, because the
+ * application decides its duration.
  */
 export class StreamExchange extends Exchange {
   readonly answers = new MessageQueue((reading) => this.#attempt?.setReading(reading));

@@ -139,7 +139,7 @@ class FetchedAttempt extends BufferedAttempt {
         });
       },
       destroy: (error, done) => {
-        // The caller has read all that it wants, which is no fault of the instance.
+        // The caller stopped reading the body early, which does not count as a failure of the instance.
         this.#stop({ type: 'answered', verdict: 'ok', status: this.status });
         done(error);
       },
@@ -175,7 +175,8 @@ class FetchedAttempt extends BufferedAttempt {
   #setTimer(afterMs: number, act: () => void): void {
     this.#timer?.cancel();
     const { clock } = this.#exchange.options;
-    // Data that arrived while this process was busy is read first, and replaces the timer.
+    // A second, short timer lets data that arrived while this process was busy be read first. Such data
+    // replaces the timer.
     this.#timer = clock.setTimer(afterMs, () => {
       this.#timer = clock.setTimer(limits.lateGraceMs, act);
     });

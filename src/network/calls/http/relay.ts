@@ -20,9 +20,9 @@ export interface BodySource {
 }
 
 /**
- * The caller's side of one dispatch: its handler, and the controller that it holds on to while attempts come
- * and go. The handler sees one request start, at most one response, and exactly one end. What the handler
- * throws ends its own call only.
+ * The caller's side of one dispatch: its undici handler, and the controller that stays the same across
+ * attempts. The handler sees one request start, at most one response, and exactly one end. An exception from
+ * the handler ends only its own call.
  */
 export class ResponseRelay implements Dispatcher.DispatchController {
   rawHeaders: RawHeaders = null;

@@ -25,7 +25,8 @@ export function notifyAttemptReplaced(
   clusterKey: string | undefined,
 ): void {
   const { instance, spanId } = target;
-  // Only a Holdfast service has this route, and no other may be sent the cluster key.
+  // The notice goes only to Holdfast services: no other program has this route, or may be sent the cluster
+  // key.
   const isHoldfast = (instance.metadata?.named ?? instance.metadata?.link) !== undefined;
   if (!isHoldfast) return;
 

@@ -7,7 +7,8 @@ import type { ResponseHeaders } from './response.ts';
 export function verdictOfStatus(status: number): Verdict {
   if (status === 503) return 'overloaded';
   if (status === 429) return 'limited';
-  // "Not implemented" and "version not supported" are about the request.
+  // 501 (not implemented) and 505 (version not supported) are caused by the request, so they do not count
+  // against the instance.
   return status < 500 || status === 501 || status === 505 ? 'ok' : 'failed';
 }
 

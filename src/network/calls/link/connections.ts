@@ -107,7 +107,7 @@ export class LinkConnections {
     const session = Buffer.from(this.#host.random.bytes(8)).toString('hex');
     this.#links = new Links({
       host: this.#host,
-      // A caller is never dialled, so its address only has to be unique.
+      // No peer ever connects to a caller, so this placeholder address only has to be unique.
       address: `caller-${session}:1`,
       session,
       clusterKey: this.#clusterKey,

@@ -59,7 +59,7 @@ export const callLinkLimits = {
   queueBytesHardMax: 256 * 1024 * 1024,
 } as const;
 
-/** Stands for a response body that exceeds the payload limit. */
+/** A pseudo-status which reports that the response body exceeds the link's payload limit. */
 export const tooLargeStatus = 999;
 
 export const encodeResponse = (status: number, body: string, head?: number | object): Buffer =>

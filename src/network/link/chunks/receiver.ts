@@ -64,7 +64,8 @@ export class ChunkReceiver implements StreamHandlers {
   }
 
   #giveUp(): void {
-    // Backpressure from this side is not a stall of the sender.
+    // Reset the stall timer while data is unconsumed, because the sender is then blocked by this side's
+    // backpressure.
     if (this.#unconsumed > 0) this.#watch.moved();
     else this.#options.stream.reset('Nothing more has come for too long.');
   }

@@ -18,7 +18,7 @@
 export interface ConnectionChoice {
   /** The peer's session. */
   readonly session: string;
-  /** Grows with each decision of the arbiter's process. */
+  /** The adoption number, which increases with each connection that the arbiter's process chooses. */
   readonly number: number;
 }
 
@@ -26,7 +26,10 @@ export function isConnectionArbiter(own: string, peer: string): boolean {
   return own < peer;
 }
 
-/** Whether the arbiter adopts an authenticated connection. `seen`: the follower's last adoption, or 0. */
+/**
+ * Whether the arbiter (the side with the smaller address) chooses an authenticated connection as the link.
+ * `seen` is the number of the last choice that the other side saw, or 0.
+ */
 export function shouldAdoptConnection(
   present: ConnectionChoice | undefined,
   candidate: { session: string; seen: number },
@@ -43,7 +46,10 @@ export function shouldSwitchConnection(
   return seen === undefined || seen.session !== adopted.session || adopted.number > seen.number;
 }
 
-/** The adoption number that a follower reports to this incarnation of the arbiter. */
+/**
+ * Returns the number of the last connection that this incarnation of the arbiter chose, which the other side
+ * reports to it.
+ */
 export function lastSeenConnectionNumber(seen: ConnectionChoice | undefined, session: string): number {
   return seen?.session === session ? seen.number : 0;
 }

@@ -8,7 +8,7 @@ export type DiallerEvent =
   | { readonly type: 'up' }
   /** `closed` means that the peer closed the link deliberately. */
   | { readonly type: 'down'; readonly stoodMs: number; readonly closed: boolean; readonly random: number }
-  /** The dial failed. `lasting`: an early retry would fail too. `random` is in [0, 1). */
+  /** The dial failed. `lasting` means that a quick retry would fail too. `random` is in [0, 1). */
   | { readonly type: 'failed'; readonly lasting: boolean; readonly random: number }
   /** The delay of the last `wait` has elapsed. */
   | { readonly type: 'woken' };

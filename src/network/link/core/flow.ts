@@ -12,9 +12,9 @@ export class StreamFlowControl {
   #credit: number;
   #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
-  /** Received and not consumed. */
+  /** Bytes received but not yet consumed by the reader. */
   #unconsumed = 0;
-  /** Consumed and not granted again. */
+  /** Bytes consumed but not yet returned to the writer as credit. */
   #ungranted = 0;
 
   constructor(sendWindowBytes: number, receiveWindowBytes: number) {

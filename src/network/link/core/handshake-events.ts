@@ -43,8 +43,8 @@ export type HandshakeEffect =
   /** The peer has identified itself but is not yet authenticated. */
   | { readonly type: 'introduced'; readonly address: string; readonly session: string }
   /**
-   * The peer is authenticated and this side is the arbiter, so `adopt` or `refuse` must follow. `seen` is the
-   * peer's last adoption.
+   * The peer is authenticated, and this side decides whether the connection becomes the link, so `adopt` or
+   * `refuse` must follow. `seen` is the number of the last chosen connection that the peer knows of.
    */
   | { readonly type: 'candidate'; readonly peer: PeerIdentity; readonly seen: number }
   /**

@@ -3,11 +3,10 @@ import type { LinkLimits } from '../limits.ts';
 export type LivenessEvent = 'heartbeat' | 'silent' | 'dead';
 
 /**
- * Heartbeats and failure detection for one connection. Any byte counts as a sign of the peer, which sends at
- * least a heartbeat every `heartbeatMs`. A pause of this process does not count as silence (`excuse`),
- * because the peer's bytes are waiting to be read.
- *
- * Invariants: `silent` is reported once for each silence; nothing follows `dead`.
+ * Heartbeats and failure detection for one connection. Any received byte shows that the peer is alive, and
+ * the peer sends at least a heartbeat every `heartbeatMs`. A pause of this process does not count as silence
+ * (`excuse`), because the peer's bytes are waiting to be read. Invariants: `silent` is reported once for each
+ * silence; nothing follows `dead`.
  */
 export class LivenessMonitor {
   readonly #limits: LinkLimits;

@@ -12,8 +12,9 @@ export interface PendingRequest<Done> {
  */
 export class PendingRequests<Done> {
   /**
-   * The slot is cleared when its request is removed. V8 keeps a Map's old tables until a full garbage
-   * collection, so they would keep every finished request alive, which cost a fifth of a caller's time.
+   * Each entry is a wrapper that is cleared when its request is removed. V8 keeps a Map's old hash tables
+   * until a full garbage collection, so they would otherwise keep every finished request alive, which costs a
+   * fifth of a caller's time.
    */
   readonly #pending = new Map<number, { pending: PendingRequest<Done> | undefined }>();
   readonly #max: number;

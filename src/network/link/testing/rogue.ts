@@ -26,7 +26,10 @@ export class MisbehavingPeer {
   readonly #handshake: Handshake;
   readonly #reader = new FrameReader(4 * 1024 * 1024);
 
-  /** `address` decides which side is the arbiter. `seen` is the last adoption that it claims to have seen. */
+  /**
+   * `address` decides which side chooses the connection. `seen` is the number of the last chosen connection
+   * that this peer claims to know.
+   */
   constructor(host: TestHost, to: TestProcess, address: string, seen = 0) {
     this.#handshake = new Handshake({
       role: 'dialler',

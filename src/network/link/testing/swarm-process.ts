@@ -26,7 +26,7 @@ export class SwarmProcess {
   readonly #name: string;
   readonly #ledger: SwarmChecker;
   readonly #prng: Prng;
-  /** For each link that is up: its adoption number, and the next sequence number in each direction. */
+  /** For each link that is up: its connection number, and the next sequence number in each direction. */
   readonly #up = new Map<Link, { readonly number: number; out: number; in: number }>();
 
   constructor(options: {
@@ -103,7 +103,7 @@ export class SwarmProcess {
     this.#ledger.expect(peer.proved && link.peer === peer, `${this.#name}: a link that is up is proved`);
     this.#up.set(link, { number: peer.number, out: 0, in: 0 });
     this.#ledger.wentUp();
-    // Sending at once, when the other side may not be up yet, must work too.
+    // Send immediately, to test that this works even if the other side has not seen the link come up yet.
     this.#sendSome(link);
   }
 

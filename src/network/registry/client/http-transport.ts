@@ -109,7 +109,7 @@ export class HttpTransport implements RegistryTransport {
 
 const jsonType = { 'content-type': 'application/json' };
 
-/** Returns undefined for a body that is not a registry's. */
+/** Parses a response body. Returns undefined if it is not a valid registry response. */
 type ReadReply = (body: Readonly<Record<string, unknown>>) => RegistrationResponse | undefined;
 
 /** Converts an HTTP response of the registry for the announcer. */

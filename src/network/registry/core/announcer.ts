@@ -145,8 +145,8 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
   }
 
   /**
-   * A late wake-up means that this process was paused. A response that is waiting to be read gets time before
-   * the timeout.
+   * If the timer fired late, this process was paused. The timeout is then extended, so that a response that
+   * has already arrived can be read.
    */
   #allowForPause(nowMs: number): void {
     if (this.#wakeMs === undefined || nowMs - this.#wakeMs <= limits.lateWakeMs) return;

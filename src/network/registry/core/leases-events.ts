@@ -59,7 +59,7 @@ export interface RemoveDecision {
 export interface Held {
   readonly silent: number;
   readonly total: number;
-  /** The maximum time for which self-preservation still keeps the expired leases. */
+  /** The maximum remaining time for which self-preservation keeps the expired leases. */
   readonly remainingMs: number;
 }
 

@@ -110,7 +110,10 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
     return this.#effects;
   }
 
-  /** Ticks come every 250 ms. After a long gap between them, no instance could renew its lease either. */
+  /**
+   * Detects a pause of the registry from a long gap between ticks, which come every 250 ms. No instance could
+   * renew its lease during such a gap.
+   */
   #noticeStall(nowMs: number): void {
     const gapMs = nowMs - this.#lastMs;
     this.#lastMs = nowMs;
@@ -157,8 +160,9 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
   }
 
   /**
-   * Instances normally return in the first half of the warming period. A later one shows that the registry or
-   * its clients are overloaded, and watchers would drop the live instances that have yet to get through.
+   * Extends the warm-up when an instance registers again late. Instances normally return in its first half,
+   * so a later one shows that the registry or its clients are overloaded, and watchers would otherwise drop
+   * live instances that have not registered yet.
    */
   #prolongWarming({ sequence = 1, nowMs }: PutEvent): void {
     if (this.#warmUntilMs === undefined) return;
@@ -182,9 +186,9 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
   }
 
   /**
-   * Incarnations with start times need no fence, because the later one excludes the earlier while it is
-   * listed. The earlier one must be able to register again afterwards: if the clock was set back, it may be
-   * the live process, superseded by a delayed request from a dead one.
+   * An incarnation with a start time is not fenced when it is superseded, because its successor keeps it out
+   * while listed. It must be able to register again afterwards: if the clock was set back, it may be the live
+   * process, superseded by a delayed request from a dead one.
    */
   #supersede(service: string, old: Instance, by: Instance): void {
     if (mayReplace(old.incarnation, by.incarnation)) this.#fences.add(service, old.id, old.incarnation);
@@ -242,8 +246,8 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
   }
 
   /**
-   * Leases expire one by one, in the order of their renewals, so an instance counts as silent once it has
-   * missed a renewal.
+   * Leases expire one by one, in renewal order. To detect a mass failure early, an instance counts as silent
+   * as soon as it misses a renewal.
    */
   #expire(nowMs: number): void {
     const due: { readonly service: string; readonly id: string }[] = [];

@@ -102,8 +102,8 @@ export class MirrorCore implements Core<MirrorEvent, MirrorEffect> {
     this.#failing = undefined;
     const isBehind = this.#ahead !== undefined && nowMs - this.#ahead.sinceMs > limits.storeBehindMs;
     if (this.#position?.epoch !== word.position.epoch || isBehind || wasAway) this.#load();
-    // The mirror keeps catching up to the oldest status that it has not reached. Under continuous changes it
-    // would never reach the latest one.
+    // Keep the oldest unreached status as the catch-up target. Under continuous changes the mirror would
+    // never reach the latest one.
     this.#ahead ??= { word, sinceMs: nowMs };
     this.#catchUp(nowMs);
   }

@@ -45,7 +45,10 @@ export type ProbingEffect =
   /** Schedules `woken` at this time, replacing any earlier timer. Undefined cancels it. */
   | { readonly type: 'wake'; readonly atMs: number | undefined };
 
-/** @internal So many of the listed instances fail together that none is taken off the list for now. */
+/**
+ * @internal Self-preservation for probed instances: so many fail together that none is removed from the list
+ * for now.
+ */
 export interface ProbesHeld {
   readonly failing: number;
   readonly total: number;

@@ -178,8 +178,8 @@ export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
   #held(failing: readonly Probed[], total: number): void {
     const holdMs = limits.massExpiryHoldMs;
     this.#report({ type: 'probes-held', failing: failing.length, total, holdMs });
-    // The failing instances' leases were last renewed before they failed, and must last until
-    // self-preservation ends.
+    // Renew the failing instances' leases now. They were last renewed before the failures, and must last
+    // until self-preservation ends.
     for (const { id } of failing) this.#effects.push({ type: 'keep', id });
   }
 

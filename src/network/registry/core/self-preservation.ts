@@ -32,8 +32,9 @@ export class SelfPreservation {
   }
 
   /**
-   * Decides the fate of the instances that are due to expire. `free`: they expire. `begun`: they are held
-   * from now on. `held`: they are still held. `released`: the hold has ended, and they expire after all.
+   * Decides whether the instances that are due to expire do so. `free`: they expire. `begun`:
+   * self-preservation starts and keeps them. `held`: it still keeps them. `released`: it has ended, and they
+   * expire after all.
    */
   judge({ due, failing, total }: FailureCounts, nowMs: number): 'free' | 'begun' | 'held' | 'released' {
     const most = failing >= limits.massExpiryMin && failing * 2 > total;

@@ -76,7 +76,7 @@ export class ViewCore implements Core<ViewEvent, ViewEffect> {
     return this.#reached === true;
   }
 
-  /** Instances shown though the registry does not list them (yet). */
+  /** The number of instances that are shown although the registry does not list them yet. */
   get unconfirmed(): number {
     return this.#list.kept;
   }

@@ -34,8 +34,9 @@ CONF
 `;
 
 /**
- * Each node writes the state of a cluster that is already formed, so no step that could be interrupted has to
- * create it. Redis stores its peers by IP address, which Compose does not keep: every start looks them up.
+ * Each node writes the state file of an already formed cluster, which avoids a creation step that could be
+ * interrupted. Redis stores its peers by IP address, and Compose does not keep addresses stable, so every
+ * start resolves them again.
  */
 const clusterNode = `
 cd /data

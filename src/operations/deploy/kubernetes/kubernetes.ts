@@ -85,8 +85,8 @@ function objectsOf(workload: Workload, options: PodOptions): object[] {
   const isStateful = hasPeers || volumeGiB !== undefined;
   const isDoubled = !isStateful && (spec.role === 'gateway' || spec.role === 'registry');
   const replicas = isDoubled ? 2 : workload.instances.length;
-  // These do not autoscale by default. A single instance may rely on being the only one, and a new registry
-  // would not take over existing watchers.
+  // Stateful workloads, single instances and registries do not autoscale by default. A single instance may
+  // rely on being the only one, and a new registry would not take over existing watchers.
   const isFixed = isStateful || replicas === 1 || spec.role === 'registry';
   const most = Math.max(
     replicas,

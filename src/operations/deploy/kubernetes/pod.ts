@@ -160,8 +160,8 @@ function variablesOf(workload: Workload, { project, tlsSecret, ingress }: PodOpt
 }
 
 /**
- * Returns the proxy addresses to trust. Those of pods are not known in advance, so then all are trusted, and
- * the network policy restricts who can connect.
+ * Returns the proxy addresses to trust. If the proxies are pods, their addresses are not known in advance, so
+ * all addresses are trusted and the network policy restricts who can connect.
  */
 const trustedPeersOf = ({ proxies }: Ingress): string =>
   'cidrs' in proxies ? proxies.cidrs.join() : '0.0.0.0/0,::/0';

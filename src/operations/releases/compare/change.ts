@@ -4,7 +4,9 @@ import type { ByName } from '../declarations/wire.ts';
 export interface ReleaseChange {
   /** The kind and the subject, such as `consumer:mail.receipts`. Several changes may share it. */
   readonly id: string;
-  /** A warning depends on how the code is used, or says what could not be compared. */
+  /**
+   * A change is only a warning if its impact depends on how the code is used, or if it could not be compared.
+   */
   readonly severity: 'breaking' | 'warning';
   readonly problem: string;
   readonly remedy: string;

@@ -21,7 +21,8 @@ export function compareMigrations(
     describePending(idOf(before.migrations.length + index), migration),
   );
 
-  // Applied migrations do not run again, so the old release's text of them decides the schema.
+  // Applied migrations do not run again, so the existing schema is determined by the old release's version of
+  // them.
   const oldTables = tablesAfter(before.migrations);
   const newTables = tablesAfter([...before.migrations, ...added]);
   const tables = [...oldTables].flatMap(([name, old]) =>

@@ -15,7 +15,10 @@ const comparisons = [
   compareMigrations,
 ];
 
-/** What the release `after` breaks when it replaces `before`, runs beside it, or is rolled back to it. */
+/**
+ * Returns the changes that break something when release `after` replaces `before`, runs beside it, or is
+ * rolled back to it.
+ */
 export function compareReleases(before: DeclaredRelease, after: DeclaredRelease): ReleaseChange[] {
   const changes = [
     ...Object.entries(before).flatMap(([name, old]) => compareService(name, old, ownEntryOf(after, name))),

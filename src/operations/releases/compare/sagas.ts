@@ -77,7 +77,7 @@ function describeReplacement(old: DeclaredStep, current: DeclaredStep): string |
   return undefined;
 }
 
-/** The service's part in the transactions of others. */
+/** Compares the actions that the service performs as a participant in other services' transactions. */
 export function compareActions(
   service: string,
   before: DeclaredService,

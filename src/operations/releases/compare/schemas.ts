@@ -26,7 +26,7 @@ export function schemaMismatchesOf(writer: JsonSchema, reader: JsonSchema, path:
 class Comparison {
   readonly #writerRoot: JsonSchema;
   readonly #readerRoot: JsonSchema;
-  /** The pairs that are being compared. A recursive schema meets them again. */
+  /** The pairs of schemas whose comparison is in progress, to detect cycles in recursive schemas. */
   readonly #open: (readonly [JsonSchema, JsonSchema])[] = [];
 
   constructor(writerRoot: JsonSchema, readerRoot: JsonSchema) {
@@ -171,7 +171,10 @@ function differingTag(written: JsonSchema, accepted: JsonSchema): string | undef
   })?.[0];
 }
 
-/** The reader's rules that the writer's do not imply, such as `maxLength 10`. */
+/**
+ * Returns the constraints of the reader's schema that the writer's does not guarantee, such as `maxLength
+ * 10`.
+ */
 function tighterBounds(written: JsonSchema, accepted: JsonSchema): string[] {
   const isImplied = (keyword: string): boolean => {
     const demand = accepted[keyword];

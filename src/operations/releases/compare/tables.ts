@@ -1,13 +1,13 @@
 /**
- * The tables that migrations leave, as far as their text shows. Reading the text works for both dialects and
- * needs no server. A statement that is not understood changes nothing.
+ * Infers the tables that migrations create by parsing their SQL, which works for both dialects and needs no
+ * server. Statements that are not understood are ignored.
  */
 import { tokensOf } from '../../../storage/database/engines/index.ts';
 
 export interface SqlColumn {
   type: string;
   isNotNull: boolean;
-  /** An insert may leave it out. */
+  /** Whether an insert may omit this column. */
   hasDefault: boolean;
   /** The name before its latest renaming. */
   formerName?: string;

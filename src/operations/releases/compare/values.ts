@@ -10,7 +10,7 @@ interface Flow {
   /** Descriptions of the side that writes the values and the side that reads them, for messages. */
   readonly writer: string;
   readonly reader: string;
-  /** A kind that is not listed does no harm. */
+  /** The severity of each kind of mismatch. A kind that is not listed is harmless. */
   readonly severities: Partial<Record<SchemaMismatch['kind'], ReleaseChange['severity']>>;
   readonly remedies: { readonly absent: string; readonly other: string };
 }

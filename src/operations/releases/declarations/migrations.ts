@@ -15,7 +15,10 @@ export async function describeMigrations(
   return described;
 }
 
-/** Records what a function sends to a database in which every query finds nothing. */
+/**
+ * Runs a migration function against a fake database in which every query returns no rows, and records its
+ * statements.
+ */
 async function statementsOf(
   up: (tx: Transaction<AnyTables>) => Promise<unknown>,
   plugins: NonNullable<DatabaseDefinition['plugins']>,

@@ -60,7 +60,8 @@ async function readService(
   scratch: string,
   environment: NodeJS.ProcessEnv,
 ): Promise<DeclaredService> {
-  // A program that does not use `runService` would start: it must not disturb a running instance.
+  // A program that does not use `runService` would really start, so its environment is isolated from any
+  // running instance.
   const isolation = {
     PORT: '0',
     HOST: host,

@@ -40,7 +40,9 @@ export interface DeclaredQueue {
 }
 
 export interface DeclaredStep {
-  /** As in the log, except that a step with children is `each`, `repeat` or `child`. */
+  /**
+   * The step's kind as recorded in the log, except that a step with children is `each`, `repeat` or `child`.
+   */
   readonly kind: string;
   /** A step's result, or a signal's payload. */
   readonly value: DeclaredSchema;

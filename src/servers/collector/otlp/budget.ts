@@ -2,9 +2,9 @@ import { tooLargeError } from '../errors.ts';
 import { limits } from '../limits.ts';
 
 /**
- * Bounds what one request expands to. A scope or a metric name is sent once and stored with every record, so
- * the size of the body is no bound. Readers charge as they go, also for records that they then refuse. Both
- * methods throw `out_of_range` at the limit.
+ * Limits the expanded size of one request. The body size is not enough, because a scope or a metric name is
+ * sent once but stored with every record. Decoders charge the budget as they go, including for records that
+ * they then reject. Both methods throw `out_of_range` at the limit.
  */
 export class ExpansionBudget {
   chars = 0;

@@ -12,8 +12,9 @@ import type { ProtobufReader } from './reader.ts';
 export const recordListNames = new Set(['spans', 'log_records', 'logRecords', 'data_points', 'dataPoints']);
 
 /**
- * Counts messages, and charges those that are records to `budget`. Other fields are not objects: eight count
- * as one, as do eight bytes of a list of fixed-width numbers and two bytes of a list of varints.
+ * Counts messages, and charges those that are records to `budget`. Scalars cost less because they are not
+ * objects: eight scalar fields count as one message, as do eight bytes of a list of fixed-width numbers and
+ * two bytes of a list of varints.
  */
 export function countProtobufValues(
   reader: ProtobufReader,
@@ -81,8 +82,8 @@ function wireTypeOf({ message, scalar }: DescField): WireType {
 const [quote, backslash, colon, comma, bracket, brace] = Buffer.from('"\\:,[{');
 
 /**
- * Counts objects and lists. A name counts as a half and each further item as a quarter, but a bare number or
- * string in a list, such as a bucket count, counts as one.
+ * Counts JSON objects and arrays. A property name counts as a half and each further item as a quarter, but a
+ * bare number or string in an array, such as a bucket count, counts as one.
  */
 export function countJsonValues(body: Uint8Array, max: number): number {
   let count = 0;

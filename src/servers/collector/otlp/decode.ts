@@ -94,7 +94,8 @@ const schemas = {
 
 function checkValues({ signal, isJson }: Encoding, body: Uint8Array): void {
   const { valuesMax } = limits;
-  // A value takes at least one byte, and a record two. Log records are counted while they are read.
+  // A small body cannot exceed the limits, because a value takes at least one byte and a record two. Log
+  // records are counted while they are read.
   if (body.length <= (signal === 'logs' ? valuesMax : 2 * limits.recordsMax)) return;
   const schema = schemas[signal];
   const count = isJson

@@ -19,7 +19,10 @@ export class ProtobufReader extends BinaryReader {
     return this.pos + length;
   }
 
-  /** Seeks to the end of a part. Content that claims to extend beyond it would belong to another part. */
+  /**
+   * Seeks to the end of a length-delimited part. Reading past that end is an error, because those bytes
+   * belong to another part.
+   */
   leave(end: number): void {
     if (this.pos > end) throw new RangeError('a part is longer than its whole');
     this.pos = end;

@@ -31,7 +31,7 @@ export function toJsonAttribute(any: AnyValue | undefined): JsonAttribute {
 }
 
 export function toJsonAttributes(attributes: readonly KeyValue[]): JsonAttributes {
-  // The object has no prototype, so that `__proto__` is a name like any other.
+  // The object has no prototype, so that `__proto__` is treated as an ordinary attribute name.
   const fields: JsonAttributes = Object.create(null);
   for (const { key, value } of attributes) fields[key] = toJsonAttribute(value);
   return fields;

@@ -93,8 +93,9 @@ export class SeriesGroup {
   }
 
   /**
-   * The time up to which all live series have reported. Later steps would show a drop where points are only
-   * missing. A series that is overdue by half its period counts as ended, and does not hold the others back.
+   * Returns the time up to which all live series have reported. Later steps would show a false drop, because
+   * their points have not arrived yet. A series that is overdue by half its period counts as ended, and does
+   * not hold the others back.
    */
   #reportedUntil(): number {
     let newestMs = 0;

@@ -20,8 +20,8 @@ export interface LogCounts {
   /** Records of each level in each step. */
   readonly histogram: Readonly<Partial<Record<LogLevelName, readonly number[]>>>;
   /**
-   * Counts per value, highest first. A selection filters all lists but its own, so that other values stay
-   * selectable.
+   * Facet counts per value, highest first. A filter applies to all facets except its own, so that its other
+   * values stay selectable.
    */
   readonly levels: ValueCounts;
   readonly services: ValueCounts;

@@ -50,7 +50,7 @@ interface Found {
 /** Returns the latest records that match a filter. */
 export function findLogs(archive: TelemetryArchive, query: LogQuery): LogPage {
   let found: Found[] = [];
-  // One record beyond the limit shows whether there is a next page.
+  // Fetch one record more than the limit, to learn whether there is a next page.
   const enough = query.limit + 1;
   for (const some of archive.query((slice) => searchSlice(slice, query, enough, found[enough - 1]))) {
     found = [...found, ...some].toSorted(latestFirst).slice(0, enough);

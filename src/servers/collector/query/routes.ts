@@ -59,7 +59,7 @@ export function addQueryRoutes(
   get('/v1/logs/counts', [...logFilter, ...range], (query) =>
     run('logCounts', { ...filterOf(query), ...query.range }),
   );
-  // A HEAD request for a stream would never end.
+  // HEAD is disabled, because a HEAD request for a stream would never end.
   app.get('/v1/logs/tail', { onRequest: requireKey, exposeHeadRoute: false }, ({ query }, reply) => {
     tails.open(reply.raw, filterOf(new QueryString(query, logFilter, clock.wallMs())));
     reply.hijack();

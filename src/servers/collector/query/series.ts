@@ -143,7 +143,8 @@ function readingsOf(
 ): SeriesReading<Distribution>[] {
   const gapMs = limits.pointGapMs;
   const range = [series, series, startMs - gapMs, startMs, startMs, series, endMs, endMs + gapMs, endMs];
-  // Quarter steps are aligned with steps, so that none also contains the preceding point.
+  // Thin the points only if quarter steps align exactly with steps, so that no quarter also contains the
+  // preceding point.
   const isThinned = !isDelta && stepMs % 4 === 0;
   const rows = isThinned
     ? slice.all(`${latestOfEach} ${within} GROUP BY time / ?, start ORDER BY at`, ...range, stepMs / 4)

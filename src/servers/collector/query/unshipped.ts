@@ -48,7 +48,7 @@ function rowsAfter(
   count: number,
 ): Iterable<SqliteRow> {
   const hasOrder = slice.all("SELECT 1 FROM sqlite_schema WHERE name = 'log_order'").length > 0;
-  // A slice of an earlier release has no order of arrival, and its ids serve as one.
+  // A slice written by an earlier release has no arrival order, so its record ids are used instead.
   const order = hasOrder ? 'log_order' : '(SELECT id AS seq, id FROM logs)';
   // A power cut may have lost shipped records, and new records may have taken their positions. The slice is
   // then resent.

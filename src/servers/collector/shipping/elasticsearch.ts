@@ -60,7 +60,7 @@ async function prepare(destination: ShippingDestination, log: Logger): Promise<v
     // 409 means that another collector created it first.
     if (reply.status < 300 || reply.status === 409) return true;
     if (reply.status >= 500 || reply.status === 401 || reply.status === 429) requireSuccess(reply);
-    // Credentials that may only write are enough for shipping.
+    // Failing to install these is only a warning, because write-only credentials are enough for shipping.
     log.warn({
       error: `${path} was not installed (${reply.status} ${reply.text.slice(0, 200)}): install it by hand.`,
     });

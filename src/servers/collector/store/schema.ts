@@ -48,7 +48,10 @@ export const telemetrySchemaSql = `
   PRAGMA user_version = ${schemaVersion};
 `;
 
-/** Added to new slices and to those of the release before, which can still read them afterwards. */
+/**
+ * Additions to the schema, applied to new slices and to those of the previous release. That release can still
+ * read them afterwards.
+ */
 export const schemaAdditions = `
   -- Ids follow the senders' clocks, so a cursor needs the order of arrival.
   CREATE TABLE log_order (seq INTEGER PRIMARY KEY, id INTEGER);

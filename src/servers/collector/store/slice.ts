@@ -215,7 +215,7 @@ function idOf(
   return row.id;
 }
 
-// The upserts make an update that changes nothing, because only then does SQLite return the existing row.
+// The upserts use a no-op update, because SQLite returns the existing row only if it is updated.
 const statements = {
   source: `INSERT INTO sources (service, instance, resource)
     SELECT ?, ?, ? WHERE ifnull((SELECT max(id) FROM sources), 0) < ${limits.sourcesMax}

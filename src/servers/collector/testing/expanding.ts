@@ -13,7 +13,10 @@ const attribute = (field: number, value: Bytes, key = 'k') =>
   part(field, part(1, key), part(2, part(1, value)));
 const jsonMetric = (data: string) => `{"resourceMetrics":[{"scopeMetrics":[{"metrics":[{${data}}]}]}]}`;
 
-/** Requests that compress to little and would expand to far more than a request may. A string is JSON. */
+/**
+ * Returns decompression bombs: requests that compress well and would expand far beyond the limit. A string
+ * body is JSON.
+ */
 export function expandingRequests(nowMs: number): readonly (readonly [string, OtlpSignal, () => Bytes])[] {
   const time = (field: number) =>
     new BinaryWriter().tag(field, WireType.Bit64).fixed64(nanoseconds(nowMs)).finish();

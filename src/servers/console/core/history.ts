@@ -9,9 +9,9 @@ import {
 } from './difference.ts';
 
 /**
- * The last minutes, as an initial state and its changes. Service metrics are kept at every poll, for charts.
- * Those of instances and calls are kept every few seconds, and at each change of an instance's state, so that
- * a replay shows every crash.
+ * The recent history, stored as an initial state and deltas. Service metrics are kept at every poll, for
+ * charts. Instance and call metrics are kept every few seconds, and at each change of an instance's state, so
+ * that a replay shows every crash.
  */
 export class SnapshotHistory {
   #first: { readonly atMs: number; readonly tables: ConsoleTables } | undefined;

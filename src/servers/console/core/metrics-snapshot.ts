@@ -48,7 +48,10 @@ const prefixes = [
   ...['holdfast_transactions_stuck', 'holdfast_transactions_lock_age', 'holdfast_jobs_age'],
 ];
 
-/** Returns undefined without Holdfast's metrics: a third-party program has its own, or returns its page. */
+/**
+ * Returns undefined if the text has none of Holdfast's metrics, as when a third-party program returns its own
+ * metrics or an HTML page.
+ */
 export function parseSnapshot(text: string, atMs: number): MetricsSnapshot | undefined {
   let isKnown = false;
   const served = new HistogramSum();

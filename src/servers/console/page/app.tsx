@@ -17,7 +17,10 @@ import { ReplicatedStateScreen } from './state/state.tsx';
 import { TopologyScreen } from './topology/topology.tsx';
 import { TransactionsScreen } from './transactions/transactions.tsx';
 
-/** A screen with `metrics` is in the menu only if a service reports one with such a prefix. */
+/**
+ * A screen with `metrics` appears in the menu only if some service reports a metric with one of those
+ * prefixes.
+ */
 const screens = [
   { path: '/', name: 'Overview', Screen: OverviewScreen },
   { path: '/topology', name: 'Topology', Screen: TopologyScreen },

@@ -33,8 +33,8 @@ export interface ConfigWatch<Config = GatewayConfig> {
 }
 
 /**
- * The config of a gateway in a file that may change while it runs. The folder is watched, not the file:
- * editors and Kubernetes put another file in its place.
+ * A gateway's config file, which may change at run time. Its folder is watched instead of the file, because
+ * editors and Kubernetes replace the file.
  */
 export class ConfigFile {
   /** What the file held when it was opened. */

@@ -90,7 +90,8 @@ function checkLiteral(node: Literal): void {
   if (typeof value !== 'string') return;
   for (const { 0: sequence, index } of raw.matchAll(/\\(?:u[\da-f]{4}|.)/gis)) {
     if (/^\\(?:["'\\/]|u.{4})$/.test(sequence)) continue;
-    // No setting can contain a control character, so `web\build` and `C:\temp` are paths too.
+    // No setting can contain a control character, so the valid escapes in `web\build` and `C:\temp` must be
+    // Windows path separators and are refused too.
     const problem = /[bfnrt]/.test(sequence) ? 'stands for a control character' : 'is not a JSON escape';
     const position = { line: start.line, column: start.column + index };
     throw new JsonSyntaxError(`${sequence.trim()} ${problem}: ${backslashAdvice}`, position);

@@ -58,7 +58,10 @@ export interface RouteRules extends RoutePattern {
   /** The timeout of the whole request. */
   readonly timeoutMs: number;
   readonly attemptTimeoutMs: number;
-  /** If true, an attempt's timeout only starts another attempt, and the first may still win. */
+  /**
+   * If true, an attempt that times out keeps running while the next one starts, and its response may still be
+   * used.
+   */
   readonly isAttemptTimeoutSoft: boolean;
   /** The timeout if the route itself sets one. Only this applies to gRPC, whose streams may idle for long. */
   readonly ownTimeoutMs: number | undefined;
@@ -152,7 +155,10 @@ export function gatewayRules(written: GatewayConfig, given: GatewayDefaults): Ga
 
 type ServedRoute = Omit<Route, 'service'> & { readonly service: string };
 
-/** A second attempt would start a second transaction, and the coordinator responds before the deadline. */
+/**
+ * Transaction routes are not retried, because a second attempt would start a second transaction, and the
+ * coordinator responds before the deadline anyway.
+ */
 function withService(route: Route): ServedRoute {
   if (route.transaction === undefined) return route;
   const timeoutMs = route.timeoutMs ?? defaults.timeoutFactor * defaults.attemptTimeoutMs;

@@ -31,7 +31,7 @@ export function coordinatorService(
   return defineService({
     name: coordinatorName,
     database: { migrations: [] },
-    // Its gateway has finished all requests by the time it drains.
+    // No drain delay is needed, because its gateway has finished all requests by then.
     limits: { drainNoticeMs: 0, drainQuietMs: 0 },
     async http(app, context) {
       const routes = new Map<string, TransactionRoute>();

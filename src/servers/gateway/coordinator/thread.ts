@@ -42,7 +42,7 @@ export class CoordinatorThread {
         return () => {};
       },
     });
-    // The coordinator's 503 and 504 report outcomes of transactions, so they must not eject it.
+    // Ejection is off, because the coordinator's 503 and 504 report transaction outcomes, not its health.
     this.#calls.adopt({ [coordinatorName]: { eject: false } });
     return this.#calls.upstream(coordinatorName);
   }
@@ -114,7 +114,7 @@ export class CoordinatorThread {
       await worker.terminate();
       if (!('error' in report)) return;
       if (report.mayRecover === true && this.#worker === undefined) {
-        // The other routes must not depend on the coordinator's database.
+        // A coordinator failure is only logged, because the other routes must not depend on its database.
         log.error({ status: 'coordinator failed', error: report.error });
         return this.#restart();
       }

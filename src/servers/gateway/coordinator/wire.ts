@@ -9,7 +9,7 @@ export interface TransactionRouting extends RoutedRequest {
 
 export interface CoordinatorSetting {
   readonly modules: readonly string[];
-  /** Only this gateway may say who a user is. */
+  /** A secret shared with the gateway, so that no other caller can claim a user's identity. */
   readonly secret: string;
 }
 

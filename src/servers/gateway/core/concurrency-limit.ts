@@ -46,9 +46,10 @@ export class ConcurrencyLimit {
         ? 1 / this.#updateCount
         : 2 / (limits.usualLatencyWindows + 1);
     this.#usualMs += (latencyMs - this.#usualMs) * weight;
-    // After a long overload, the average would otherwise take just as long to recover.
+    // Decay the average quickly once latency drops. After a long overload, it would otherwise take just as
+    // long to recover.
     if (this.#usualMs > 2 * latencyMs) this.#usualMs *= 0.9;
-    // Latency says nothing about a limit that the load does not approach.
+    // Leave the limit unchanged if the load is far below it, because latency then says nothing about it.
     if (this.#inFlightMax < this.#estimate * limits.concurrencyUsedMin) return;
     // For fast responses, a difference of a few milliseconds is noise.
     const gradient = (this.#usualMs + limits.latencyNoiseMs) / (latencyMs + limits.latencyNoiseMs);

@@ -3,7 +3,7 @@ import type { Cors, Route } from '../../../operations/topology/index.ts';
 /** The headers that let pages of other origins use a route (Fetch standard, 3.2). */
 export type HeaderFields = readonly (readonly [name: string, value: string])[];
 
-/** What a page may send where the route lists no headers: those that the platform itself reads. */
+/** The request headers that CORS allows if the route lists none: those that the platform itself reads. */
 const usualHeaders = ['authorization', 'idempotency-key', 'last-event-id', 'traceparent', 'tracestate'];
 
 /** Adds the headers that the route's service reads and sends. */
@@ -43,7 +43,7 @@ export function preflightFields(
   const allowed = allowedOrigin(cors, origin);
   if (allowed.length === 0) return varying(cors);
   const { headers = usualHeaders, maxAgeS = 600 } = cors;
-  // Without Content-Type a page cannot send JSON.
+  // Content-Type is always allowed, because a page cannot send JSON without it.
   const names = new Set(['content-type', ...headers.map((name) => name.toLowerCase())]);
   return [
     ...varying(cors),
@@ -62,5 +62,5 @@ function allowedOrigin({ origins, credentials = false }: Cors, origin: string | 
   return credentials ? [allowed, ['access-control-allow-credentials', 'true']] : [allowed];
 }
 
-/** A cache must not give one origin the response for another. */
+/** Returns the `Vary` header that keeps a cache from serving one origin's response to another. */
 const varying = ({ origins }: Cors): HeaderFields => (origins.includes('*') ? [] : [['vary', 'origin']]);

@@ -59,7 +59,7 @@ export function normalisePath(path: string): string | BadPath {
 
 const badPath = (message: string): BadPath => ({ kind: 'bad-path', message });
 
-/** Letters, digits and `-._~`: escaped or not, they are the same (RFC 3986, 2.3). */
+/** Matches percent-encoded letters, digits and `-._~`, which mean the same encoded or not (RFC 3986, 2.3). */
 const escapedUnreserved = /%(?:2[de]|3\d|4[1-9a-f]|5[\daf]|6[1-9a-f]|7[\dae])/gi;
 
 const plainOf = (escaped: string): string => String.fromCharCode(Number.parseInt(escaped.slice(1), 16));

@@ -50,13 +50,13 @@ function publicUrl(reference: string, translation: AddressTranslation, authority
     const isSame = seen?.pathname === prefix + own.pathname || /^([?#]|$)/.test(reference);
     return isSame ? reference : safe(prefix + resolved);
   }
-  // The service's own spelling is kept, unless dot segments in it could climb out of the prefix.
+  // The path is kept exactly as the service wrote it, unless its dot segments could escape the prefix.
   const written = reference.replace(origin, '');
   const isPlain = written.startsWith('/') && !/^[^?#]*[/\\](\.|%2e)/i.test(written);
   return safe(withPrefix(isPlain ? written : resolved, translation));
 }
 
-/** A client would read `//a/b` as the host `a`. */
+/** Makes a path that starts with two slashes safe, because a client would read `//a/b` as the host `a`. */
 const safe = (path: string): string => (/^\/[/\\]/.test(path) ? `/.${path}` : path);
 
 const thisMachine = /^(localhost|127\.\d+\.\d+\.\d+|0\.0\.0\.0|\[::1?\])$/;
@@ -84,13 +84,15 @@ const isBelow = (target: string, prefix: string): boolean =>
 function publicCookie(cookie: string, translation: AddressTranslation, authority: string): string {
   const { prefix, isBare } = translation;
   const host = authority.replace(/^\[|\]?:\d+$/g, '').toLowerCase();
-  // A client rejects a cookie for the instance's host. Without Domain it belongs to the gateway's.
+  // Remove a Domain that names the instance, because the client would reject the cookie. Without Domain, it
+  // belongs to the gateway's host.
   const hosted = cookie.replace(/;\s*domain\s*=\s*\.?\[?([^;\]\s]*)[^;]*/gi, (attribute, domain: string) =>
     domain.toLowerCase() === host ? '' : attribute,
   );
   // A browser rejects a __Host- cookie with any path but `/`.
   if (prefix === '' || /^__host-/i.test(cookie)) return hosted;
-  // The default path is the directory of the request, which for `/shop` is outside the prefix.
+  // Set the path explicitly. A cookie's default path is the request's directory, which for `/shop` is outside
+  // the prefix.
   if (isBare && !/;\s*path\s*=/i.test(hosted)) return `${hosted}; Path=${prefix}`;
   return hosted.replace(
     /(;\s*path\s*=\s*)(\/[^;\s]*)/gi,

@@ -24,8 +24,9 @@ export interface NamedRate extends Rate {
 }
 
 /**
- * The generic cell rate algorithm (ITU-T I.371): one number for each client, the time at which it will have
- * its whole burst again. All limits share a table; one whose rate has changed begins anew there.
+ * The generic cell rate algorithm (ITU-T I.371). It stores one number per client: the time at which its burst
+ * allowance is full again. All limits share one table, and a limit whose rate has changed starts with fresh
+ * entries.
  */
 export class RateLimiter {
   readonly #table: RateTable;

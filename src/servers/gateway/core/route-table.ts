@@ -12,8 +12,8 @@ export interface RoutePattern {
   readonly path?: string | undefined;
   readonly methods?: readonly string[] | undefined;
   /**
-   * Routes with the same key admit the same requests to the same service. A route without a key matches no
-   * other.
+   * A key that is equal for routes that admit the same requests to the same service. A route without one is
+   * equivalent to no other.
    */
   readonly admission?: string | undefined;
 }
@@ -83,7 +83,8 @@ export class RouteTable<Route extends RoutePattern> {
     const plain = path + target.slice(~end);
     const found = this.#find(method, plain, path.length);
     if (found === undefined) return this.#missing(plain, path.length);
-    // A server that decodes paths more leniently must not get a request that another route would reject.
+    // Also route the path as a lenient server would decode it, so that an encoded path cannot bypass another
+    // route's rules.
     const read = mostLenientPath(path);
     const other = read === path ? undefined : this.#find(method, read, read.length);
     if (other === undefined || other.route === found.route) return found;

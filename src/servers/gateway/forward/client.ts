@@ -69,7 +69,7 @@ export class ClientConnection {
     socket.on('data', this.#onData);
     socket.on('drain', this.#onDrain);
     socket.on('end', this.#onEnd);
-    // `close` follows an error.
+    // Errors need no handling here, because a `close` event follows each one.
     socket.on('error', ignore);
     socket.on('close', this.#onClose);
   }
@@ -162,7 +162,8 @@ export class ClientConnection {
   responded(): void {
     this.#forwarding = undefined;
     if (this.#isLast && this.#bodyEnd.hasCome && this.socket.writableLength > 0) {
-      // Closing has a short timeout, so it starts after the flush. A slow client gets the usual time to read.
+      // Start closing only after the output is flushed, because closing has a short timeout and a slow client
+      // needs the usual time to read.
       this.socket.write('', () => this.close());
       return;
     }
@@ -213,7 +214,8 @@ export class ClientConnection {
   }
 
   readonly #onData = (bytes: Buffer): void => {
-    // The client got `Connection: close`, so it may resend this request on another connection.
+    // Ignore further input. The client was sent `Connection: close`, so it may resend this request on another
+    // connection.
     if (this.#isClosing) return;
     if (this.#isBusy || this.#rest !== undefined) this.#takeBody(bytes);
     else this.#take(bytes);

@@ -96,7 +96,7 @@ export class InstanceConnection implements ResponseSource {
     });
     this.socket.on('end', () => this.#ended());
     this.socket.on('close', () => this.#closed());
-    // A paused socket would not report its end.
+    // Keep the socket reading, because a paused socket would not report that the peer has closed it.
     this.socket.resume();
   }
 
@@ -209,7 +209,8 @@ export class InstanceConnection implements ResponseSource {
     this.user = undefined;
     // The listener may have paused the socket at the last part, which would block the next request forever.
     if (this.socket.isPaused()) this.socket.resume();
-    // After an early response the instance still expects body, and would read the next request as that.
+    // A connection is not reused after an early response, because the instance still expects the rest of the
+    // body and would read the next request as part of it.
     this.#released(this, this.reader.isKeptAlive && end === bytes.length && this.hasWholeRequest);
     user.ended(this);
   }

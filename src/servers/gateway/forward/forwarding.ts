@@ -38,7 +38,10 @@ export interface ForwardedRequest extends AddressTranslation {
   readonly hasCors: boolean;
 }
 
-/** A browser rejects a response that has one of these twice. */
+/**
+ * Matches the CORS headers that must not be duplicated, because a browser rejects a response that has one of
+ * them twice.
+ */
 const corsGrants = /^access-control-allow-(?:origin|credentials):.*\r\n/gim;
 
 /** Receives the lifecycle events of a forwarded request. */
@@ -195,7 +198,8 @@ export class RequestForwarder extends Exchange<ForwardedAttempt> implements Atte
   #requestHead(authority: string, target: Target, number: number): string {
     const { method, path, lines, trace } = this.request;
     const { hasWholeRequest } = this.client;
-    // The timeout is sent only with a complete request, because the time of an upload does not count.
+    // The timeout header is sent only if the whole request has arrived, because upload time does not count
+    // towards the timeout.
     const timeoutMs = Math.max(1, Math.floor(target.remainingMs));
     const timeout = hasWholeRequest ? `x-holdfast-timeout-ms: ${timeoutMs}\r\n` : '';
     const attempt = number > 1 ? `x-holdfast-attempt: ${number}\r\n` : '';
@@ -309,7 +313,10 @@ export class RequestForwarder extends Exchange<ForwardedAttempt> implements Atte
     this.client.cutOff();
   }
 
-  /** A small body is kept even if the request is not idempotent, because it may be refused unexecuted. */
+  /**
+   * Frees a large request body. A small one is kept even if the request is not idempotent, because an
+   * instance may refuse it without executing it, which allows a retry.
+   */
   #releaseLargeBody(): void {
     if (this.#bodyBytes <= limits.repeatedBodyBytesMax) return;
     this.#body = [];

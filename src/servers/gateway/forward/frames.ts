@@ -62,7 +62,9 @@ export const webSocketFrame: PayloadLengthReader = (head) => {
 /** The close code "Service Restart", which tells clients to reconnect. */
 export const serviceRestartCode = 1012;
 
-/** A close frame; masked, with a key of zeros, from a client (RFC 6455, 5.3 and 5.5.1). */
+/**
+ * Builds a close frame. A frame from a client is masked, here with a key of zeros (RFC 6455, 5.3 and 5.5.1).
+ */
 export function closeFrame(code: number, isMasked: boolean): Buffer {
   const payload = [code >> 8, code & 0xff];
   return Buffer.from(isMasked ? [0x88, 0x82, 0, 0, 0, 0, ...payload] : [0x88, 0x02, ...payload]);

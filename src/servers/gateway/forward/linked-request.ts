@@ -6,11 +6,14 @@ import { BodyEndDetector } from './body-end.ts';
 import { MalformedResponse, type ResponseListener, type ResponseSource } from './connection.ts';
 import { fieldNames } from './headers.ts';
 
-/** All requests share it, because a response head arrives whole and is used within one call. */
+/**
+ * All linked requests share one reader, because a response head arrives whole and is consumed within one
+ * call.
+ */
 const reader = new ResponseReader(fieldNames, http1Limits);
 
 export interface LinkResponseListener extends ResponseListener {
-  /** The instance has not executed the request, and wants it over HTTP. */
+  /** Called if the instance has not executed the request and asks for it to be sent over HTTP instead. */
   refused(): void;
 }
 
@@ -21,7 +24,10 @@ export class LinkedRequest implements ResponseSource, StreamHandlers {
   readonly authority: string;
   /** Backpressure works by not granting the stream further flow-control credit. */
   readonly socket: ResponseSource['socket'] = this;
-  /** A link is never closed for being idle, so a failed request is not resent. */
+  /**
+   * This is always 0 so that a failed request is not resent: unlike a pooled connection, a link is never
+   * closed for being idle.
+   */
   readonly served = 0;
   hasResponseBegun = false;
   readonly #instance: Instance;

@@ -1,6 +1,6 @@
 import type { HeaderFields } from '../core/cors.ts';
 
-// An import would also load Node's own WebSocket and fetch client.
+// `getBuiltinModule` is used because importing node:http would also load Node's WebSocket and fetch client.
 const { STATUS_CODES } = process.getBuiltinModule('node:http');
 
 /** A response that the gateway generates itself. */

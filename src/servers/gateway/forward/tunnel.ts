@@ -43,7 +43,10 @@ export class Tunnel {
     this.#toInstance.begin();
   }
 
-  /** Tells both sides of a WebSocket that the service restarts; anything else is cut off. */
+  /**
+   * Closes the tunnel. Both sides of a WebSocket get a "Service Restart" close frame, and any other protocol
+   * is simply disconnected.
+   */
   close(): void {
     if (!this.#options.isWebSocket) {
       this.destroy();

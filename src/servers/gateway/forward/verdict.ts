@@ -8,7 +8,9 @@ export function healthVerdictOfStatus(status: number): Verdict {
   return status === 503 ? 'overloaded' : 'failed';
 }
 
-/** Retry-After in whole seconds; a date is left to the client. */
+/**
+ * Parses Retry-After if it is in whole seconds. A date is not interpreted here, and is left to the client.
+ */
 export function retryAfterMsOf(head: HeadReader): number | undefined {
   for (let index = 0; index < head.fieldCount; index++) {
     if (head.codeAt(index) !== gatewayField.retryAfter) continue;

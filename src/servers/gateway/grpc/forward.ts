@@ -112,7 +112,10 @@ function passOn(
   forwarded.start(load.upstream);
 }
 
-/** The gateway refuses for the same reasons in either protocol. */
+/**
+ * Converts an HTTP refusal to a gRPC error, since the gateway refuses requests for the same reasons in both
+ * protocols.
+ */
 function errorOf({ status, message, retryAfterS }: Refusal): HoldfastError {
   const options = retryAfterS === undefined ? {} : { retryAfterMs: retryAfterS * 1_000 };
   return new HoldfastError(refusal(status, message).code, message, options);

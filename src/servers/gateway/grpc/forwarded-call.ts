@@ -38,7 +38,7 @@ export interface ForwardedCallOptions {
   readonly messageBytesMax: number;
   /** Called when the call is sent to this instance. */
   readonly attemptBegins: (instance: Instance) => void;
-  /** No attempt brought a status. */
+  /** Called if no attempt returned a gRPC status. */
   readonly failed: (error: HoldfastError) => void;
 }
 
@@ -138,7 +138,8 @@ export class ForwardedCall extends Exchange {
   #fieldsFor({ addressee, attempt, remainingMs, spanId }: Target): readonly string[] {
     const { fields, timeoutMs, context } = this.#options;
     const own = [...fields, 'traceparent', formatTraceparent(context.trace, spanId)];
-    // Without a deadline of the client's, the service's own calls keep to their defaults.
+    // If the client set no deadline, none is forwarded, so that the service's own calls use their default
+    // timeouts.
     if (timeoutMs !== undefined) own.push('grpc-timeout', formatTimeout(remainingMs));
     if (addressee !== undefined) own.push(addresseeHeader, addressee);
     if (attempt > 1) own.push(previousAttemptsHeader, String(attempt - 1));

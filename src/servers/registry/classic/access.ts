@@ -13,9 +13,9 @@ export interface AccessOptions {
 }
 
 /**
- * Which hosts may be registered without the cluster key: none, or, in lab mode, those of this machine and
- * those on a list. A registration decides where passwords are sent. Names are compared as they are written:
- * they are not resolved, because DNS may change at any moment.
+ * Decides which hosts may be registered without the cluster key: none or, in lab mode, this machine and those
+ * on an allowlist. This matters because passwords are sent to registered hosts. Names are compared as written
+ * and not resolved, because DNS may change at any moment.
  */
 export class KeylessAccess {
   readonly isLab: boolean;

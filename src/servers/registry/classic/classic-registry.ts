@@ -195,7 +195,8 @@ export class ClassicRegistry {
         case 'put':
           return await this.#renew(enrolled);
         case 'keep':
-          // No new listing is made: a failing instance that another registry unlisted must not return.
+          // Only renew an existing listing, so that a failing instance that another registry has unlisted
+          // does not return.
           if (enrolled.standing === 'listed' && enrolled.incarnation !== undefined)
             await this.#put(enrolled);
           return;

@@ -65,7 +65,10 @@ export class DurableFile {
     return path;
   }
 
-  /** A leftover file is removed first, because after a failed sync on it, later syncs prove nothing. */
+  /**
+   * A leftover temporary file is removed first, because after a failed sync on a file, later syncs do not
+   * guarantee durability.
+   */
   async #writeAside(path: string, bytes: Uint8Array): Promise<void> {
     const removed = await outcomeOf<void>((done) => this.#disk.remove(path, done));
     if (!removed.ok && removed.failure.kind !== 'not-found') throw new DiskError(removed.failure);
@@ -87,7 +90,8 @@ export class DurableFile {
       const above = dirname(folder);
       if (above === folder) break;
       const synced = await outcomeOf<void>((done) => this.#disk.syncDirectory(above, done));
-      // This process cannot have created an entry in a folder that it may not read.
+      // A permission error ends the loop, because this process cannot have created an entry in a folder that
+      // it may not read.
       if (!synced.ok && synced.failure.kind === 'denied') break;
       if (!synced.ok) throw new DiskError(synced.failure);
       folder = above;

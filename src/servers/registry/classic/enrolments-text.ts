@@ -11,8 +11,8 @@ import {
 import type { Enrolment } from './enrolments.ts';
 
 /**
- * The enrolments file is JSON with a version and a checksum, in one canonical form. It determines where
- * passwords are sent, so a single changed byte invalidates it.
+ * The enrolments file is JSON with a version and a checksum, in one canonical form. A single changed byte
+ * invalidates it, because it lists the hosts to which passwords are sent.
  */
 const version = 1;
 

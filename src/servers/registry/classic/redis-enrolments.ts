@@ -18,7 +18,10 @@ import type {
 } from './enrolments.ts';
 import { enrolmentShape } from './enrolments-text.ts';
 
-/** A Redis hash from ids to JSON enrolments. A field with an empty name keeps it in existence when empty. */
+/**
+ * The key of a Redis hash from ids to JSON enrolments. A placeholder field with an empty name keeps Redis
+ * from deleting the hash when it has no enrolments.
+ */
 const key = 'enrolments';
 
 /** Every script but `begin` returns this, and changes nothing, if the Redis hash is missing. */
@@ -50,8 +53,8 @@ redis.call('HSET', KEYS[1], '', '', unpack(ARGV))
 return 'begun'`);
 
 /**
- * Enrolments in Redis, for all registries of one store, on the connection of its leases. They last as long as
- * Redis keeps its data. When it lost them, the first registry to notice restores what it has seen.
+ * Stores enrolments in Redis for all registries that share a store, using the same connection as its leases.
+ * If Redis loses its data, the first registry to notice restores the enrolments that it has seen.
  */
 export class RedisEnrolments implements EnrolmentStore {
   readonly #store: Pick<RedisStore, 'run'>;
@@ -112,7 +115,10 @@ function encode({ service, id, host, port, incarnation }: Enrolment): string {
   return JSON.stringify({ service, id, host, port, incarnation });
 }
 
-/** Returns the enrolments, or an error text. They are validated, since they decide where passwords go. */
+/**
+ * Returns the enrolments, or an error message. They are validated because they list the hosts to which
+ * passwords are sent.
+ */
 function decode(response: unknown): readonly Enrolment[] | string {
   const texts = z.array(z.string()).safeParse(response);
   if (!texts.success) return explain(texts.error);

@@ -40,7 +40,7 @@ function parseType(type: string): string {
   );
 }
 
-/** `name`, `name:port`, `1.2.3.4:port`, `::1`, `[::1]`, `[::1]:port` */
+/** Parses a host in one of the forms `name`, `name:port`, `1.2.3.4:port`, `::1`, `[::1]` and `[::1]:port`. */
 function parseHost(text: string): { readonly host: string; readonly port: number } {
   const bracketed = /^\[([^\]]*:[^\]]*)\](?::(\d{1,5}))?$/.exec(text);
   const plain = /^([^:[\]]+)(?::(\d{1,5}))?$/.exec(text);

@@ -31,14 +31,12 @@ export interface LoadInFlight<Each extends WaitingReader> {
 }
 
 /**
- * The entries of a cache, and the loads that may fill them. A fill is the lease of Nishtala et al. (Scaling
- * Memcache at Facebook, NSDI 2013, 3.2.1): an invalidation voids it, so a slow load never restores an old
- * value, and concurrent readers wait for it instead of loading too. The store is trusted while a feed reports
- * every change.
- *
- * Invariants: a fill is in `#fills` only if its key has not been invalidated since it began; every entry came
- * from a fill; while the store is not trusted, it returns no entry, and no reader joins a load that began
- * before its read.
+ * The entries of a cache, and the loads in flight that may fill them. Each such load (a fill) holds a lease
+ * as in Nishtala et al. (Scaling Memcache at Facebook, NSDI 2013, 3.2.1): an invalidation voids it, so a slow
+ * load never restores an old value, and concurrent readers wait for it instead of loading too. The store is
+ * trusted while a feed reports every change. Invariants: a fill is in `#fills` only if its key has not been
+ * invalidated since it began; every entry came from a fill; while the store is not trusted, it returns no
+ * entry, and no reader joins a load that began before its read.
  */
 export class CacheStore<Value, Each extends WaitingReader> {
   /** Negative entries have their own capacity, so reads of missing keys cannot evict values. */

@@ -125,8 +125,8 @@ export class InvalidationPublisher implements Core<PublisherEvent, PublisherEffe
       if (this.#subscribers.size >= limits.subscribersMax) effects.push(...this.#lapsed(nowMs));
       if (this.#subscribers.size >= limits.subscribersMax)
         return [...effects, { type: 'refused', subscriber: from }];
-      // A new subscriber owes no confirmations, because it drops all its entries when it gets its first
-      // lease.
+      // A new subscriber need not confirm earlier invalidations, because it drops all its entries when it
+      // gets its first lease.
       subscriber = { name: from, isUp: true, confirmed: this.#number, leaseUntilMs: 0 };
       this.#subscribers.set(from, subscriber);
     }

@@ -38,7 +38,10 @@ export class StallGuard {
   }
 }
 
-/** A timeout that first reads what has arrived: a pause of this process is not a failure of the node. */
+/**
+ * Sets a timeout that lets pending input be read before it fires, so that a pause of this process does not
+ * count as a failure of the node.
+ */
 export function setResponseTimer(clock: Clock, timeoutMs: number, fire: () => void): Timer {
   let timer = clock.setTimer(timeoutMs, () => {
     timer = clock.setTimer(0, fire);

@@ -83,7 +83,9 @@ export class InvalidationFeed {
     this.#links.close(done);
   }
 
-  /** The time is cut to whole milliseconds: a lease may end early, never late. */
+  /**
+   * The request time is rounded down to whole milliseconds, so that the lease may end early but never late.
+   */
   #requestLease(): void {
     this.#link.send(messageKinds.ask, encodeNumber(Math.floor(this.#clock.nowMs())));
     this.#renewal = this.#clock.setTimer(limits.renewMs, () => this.#requestLease());

@@ -100,10 +100,10 @@ export class ReplicaAdmission {
   }
 
   /**
-   * Handles a peer's join request. A replica cannot admit the peer if, according to the others, it is not a
-   * member itself, if it is about to catch up by snapshot, or if it cannot send the whole state now; the peer
-   * then retries. A member that does not know this replica is readmitted by a replica that joined while it
-   * was away.
+   * Handles a peer's join request. A replica cannot admit the peer if the others say that it is not a member
+   * itself, if it is about to catch up by snapshot, or if it cannot send its whole state now; the peer then
+   * retries. If this replica joined while the peer was away, it readmits that peer, which does not know it
+   * yet.
    */
   onJoin(peer: PeerState, { node, epoch }: JoinRequest): void {
     const { ledger, exchange, letIn } = this.#options;
@@ -138,8 +138,8 @@ export class ReplicaAdmission {
   }
 
   /**
-   * Handles a broken link. Requests sent before it are void, and a joining replica has not pulled new
-   * records.
+   * Handles a broken link. Requests that were sent on it are void, and a joining replica has not pulled any
+   * new records.
    */
   onCut(address: string | undefined): void {
     const incoming = this.#incoming;

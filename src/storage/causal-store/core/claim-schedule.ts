@@ -10,14 +10,14 @@ export interface DueProgressClaim {
 }
 
 /**
- * Schedules this replica's claims, which are records that announce what it has applied. A claim follows some
- * time after any other kind of record, so that tokens shrink, logs are truncated and tombstones are
- * collected. Stability needs a second round, in which every member claims the claims of the first round. No
- * third round follows, so claims stop some time after the last write.
+ * Schedules this replica's claims, which are records that announce what it has applied. A claim is written
+ * some time after any other kind of record, so that tokens shrink, logs are truncated and tombstones are
+ * collected. Records become stable only after a second round, in which every member announces that it has
+ * applied the first round's claims. No third round follows, so claims stop some time after the last write.
  */
 export class ProgressClaimSchedule {
   readonly #ledger: JournaledState;
-  /** The last claims of this incarnation. */
+  /** The version vector that this incarnation last announced in a claim. */
   #claimed = new Map<string, number>();
   /** The kind of records applied since the last claim. */
   #since: 'nothing' | 'claims' | 'records' = 'nothing';
@@ -40,8 +40,8 @@ export class ProgressClaimSchedule {
   }
 
   /**
-   * Notes that a snapshot was applied. One without keys probably holds only claims. Those are not
-   * acknowledged with another claim, which would trigger another snapshot when logs are short.
+   * Notes that a snapshot was applied. One without keys probably holds only claims (progress reports). Those
+   * do not trigger another claim, which could cause another snapshot when logs are short.
    */
   leapt(keys: number): void {
     if (keys > 0) this.#since = 'records';
@@ -49,8 +49,8 @@ export class ProgressClaimSchedule {
   }
 
   /**
-   * Forces a claim that every other replica answers with its own. It restarts garbage collection when no
-   * replica has another reason to claim.
+   * Forces a claim (a progress report) to which every other replica responds with its own. This restarts
+   * garbage collection when no replica has another reason to report.
    */
   nudge(): void {
     this.#since = 'records';

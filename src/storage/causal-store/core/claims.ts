@@ -3,7 +3,10 @@ import { limits } from '../limits.ts';
 import type { Dot } from './record.ts';
 import { raiseSequence, sequenceOf, type VersionVector } from './vector.ts';
 
-/** One claim: how many of an origin's records an incarnation had applied. Later steps cover more records. */
+/**
+ * One progress report (claim): how many of an origin's records an incarnation had applied. Later steps cover
+ * more records.
+ */
 interface Step {
   /** The claiming record's own sequence. */
   readonly at: number;
@@ -12,16 +15,14 @@ interface Step {
 }
 
 /**
- * Tracks what each replica has applied, from its openings and claims. These are ordinary records, so applying
- * a claim implies having applied all that its sender had. A record may therefore be collected once an applied
- * claim of every member covers it.
- *
- * Stability takes two rounds. `#known` is what every member has claimed. A disk restored from an old copy
- * makes a member forget its claims, and its peers must be able to detect that, so `stable` counts only the
- * claims within `#known`. The steps of an ended incarnation are dropped, or they would grow with the square
- * of all starts.
- *
- * Invariants: a claimer's steps for an origin increase in both numbers; `stable` never decreases.
+ * Tracks what each replica has applied, from its start records and its claims (progress reports). These are
+ * ordinary records, so a replica that has applied a claim has also applied everything that its sender had. A
+ * record may therefore be collected once an applied claim of every member covers it. Stability takes two
+ * rounds. `#known` is what every member has claimed. A member whose disk is restored from an old copy forgets
+ * its claims, and its peers must be able to detect that, so `stable` counts only the claims that are
+ * themselves within `#known`. The claim history of an ended incarnation is dropped, or it would grow with the
+ * square of the number of starts. Invariants: a claimer's steps for an origin increase in both numbers;
+ * `stable` never decreases.
  */
 export class ProgressClaims {
   readonly #steps = new Map<string, Map<string, Step[]>>();

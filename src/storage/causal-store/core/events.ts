@@ -6,7 +6,10 @@ import type { SnapshotScan } from './scan.ts';
 export type StoreRequest = {
   readonly id: unknown;
   readonly key: string;
-  /** The records that the client has seen. `unknown` is a foreign token, which is never covered. */
+  /**
+   * The records that the client has seen. `unknown` marks a token from elsewhere, whose dependencies can
+   * never be satisfied.
+   */
   readonly token: readonly Dot[] | 'unknown';
 } & ({ readonly kind: 'get' | 'delete' } | { readonly kind: 'put'; readonly value: string }) & {
     readonly copies?: number | undefined;

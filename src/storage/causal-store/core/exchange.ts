@@ -42,7 +42,10 @@ export interface PeerReplicationOptions {
 export class PeerReplication {
   readonly #options: PeerReplicationOptions;
   readonly #peers = new Map<string, PeerState>();
-  /** Local records up to this sequence are sent before they are durable, as clients await their copies. */
+  /**
+   * Local records up to this sequence are sent to peers before they are durable here, because clients are
+   * waiting for their replication.
+   */
   #aheadTo = 0;
   #scans = 0;
   /** The journal refuses appends, so records from peers are dropped and pulled again later. */

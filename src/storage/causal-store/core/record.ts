@@ -60,9 +60,9 @@ export interface IncarnationStartRecord extends RecordHead {
   /** The node's previous address, if it has moved. The node gives that address up. */
   readonly leaves: string | undefined;
   /**
-   * Earlier incarnations of this node that ended before the other replicas accepted all their records. The
-   * next `handsIn` records of this stream resubmit the writes worth keeping. A replica that has those no
-   * longer waits for any record of these incarnations.
+   * Earlier incarnations of this node that ended before the other replicas had accepted all their records.
+   * The next `handsIn` records of this stream resubmit the writes that should survive. A replica that has
+   * applied those stops waiting for any record of these incarnations.
    */
   readonly abandons: readonly string[];
   /**

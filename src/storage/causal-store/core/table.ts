@@ -104,7 +104,7 @@ export function judgeStaleWrite(
 ): 'wins' | 'loses' | 'undecidable' {
   const version: VersionId = versionOf(mine);
   if (theirs !== undefined) return compareVersions(version, versionOf(theirs)) > 0 ? 'wins' : 'loses';
-  // A delete is always kept: a client that has seen its effect must not see the deleted value if that arrives
+  // A delete always wins: a client that has seen the deletion must not see the old value if that arrives
   // later.
   if (mine.value === undefined) return 'wins';
   return version.stamp > horizon ? 'wins' : 'undecidable';

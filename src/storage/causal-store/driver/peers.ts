@@ -116,8 +116,8 @@ export class PeerLinks {
 
   send(to: string, kind: number, payload: Uint8Array): void {
     const link = this.#up.get(to);
-    // Sending records leaves queue space for control messages. A link whose queue is full even so is
-    // unusable.
+    // Record batches leave room in the queue for control messages, so a link that cannot queue one is
+    // unusable and is closed.
     if (link !== undefined && !link.send(kind, payload)) this.cutOff(to);
     if (kind === messageKinds.ack) this.#options.traces.answered(to);
   }

@@ -104,7 +104,10 @@ function problemOf({
     : undefined;
 }
 
-/** The text of a function depends on the compiler, so it is not compared. */
+/**
+ * Computes a migration's checksum. A function's source text is not included, because it depends on the
+ * compiler.
+ */
 function checksumOf(up: Change): string {
   if (typeof up === 'function') return 'function';
   const tokens = JSON.stringify([up].flat().map(tokensOf));

@@ -123,7 +123,8 @@ export class Migrator {
   /** Returns the statements that have to run after the commit. */
   async #apply(step: MigrationStep, tx: Tx, isOutside: boolean): Promise<readonly string[]> {
     const { system } = this.#options.engine;
-    // CREATE INDEX CONCURRENTLY waits for every older snapshot, so the holder of the lock must not read.
+    // Outside a transaction, read on another connection. CREATE INDEX CONCURRENTLY waits for every older
+    // snapshot, so the transaction that holds the lock must not take one.
     const db = isOutside ? this.#db('migration lock') : tx;
     if ((await this.check(db)).version >= step.version) return [];
     if (step.origin !== undefined && (await isAppliedByAnotherTool(db, system, step.origin))) {
@@ -141,7 +142,8 @@ export class Migrator {
       if (step.transaction !== false && / index concurrently /.test(outlineOf(text))) {
         throw new Error('CONCURRENTLY cannot run in a transaction: write { up, transaction: false }.');
       }
-      // SQLite has one writer in any case. Its transaction is its lock, and only VACUUM cannot run in one.
+      // On SQLite, CONCURRENTLY is removed. There is only one writer anyway, the transaction serves as the
+      // lock, and only VACUUM cannot run in one.
       if (system === 'sqlite')
         text = mapSql(text, (code) => code.replace(/(?<=index)\s+concurrently\b/i, ''));
       else if (isOutside) await dropInvalidIndex(db, text);

@@ -7,7 +7,7 @@ const downMarker = /^--\s*(migrate:down|\+goose down|\+migrate down|down migrati
 const optionLine = /^--\s*holdfast:(.*)$/gm;
 const breakpoint = /^-->\s*statement-breakpoint/;
 
-/** pg_dump writes these two commands of psql, which protect only psql. */
+/** Matches the `\restrict` and `\unrestrict` commands that pg_dump writes, which matter only to psql. */
 const psqlGuard = /^\\(un)?restrict \w+$/gm;
 
 const sessionSet = /^set\s+(?!local\s|transaction\s|constraints\s)(session\s+(?!authorization\s))?/i;
@@ -21,7 +21,7 @@ const hasBlock = /^\s*create\s+(temp(orary)?\s+|or\s+replace\s+)?(trigger|functi
 /** Reads an SQL file as one migration. */
 export function parseScript(text: string, file: string): MigrationOptions {
   const script = text.slice(0, downMarker.exec(text)?.index).replaceAll(psqlGuard, '');
-  // The migration has a transaction of its own.
+  // The script's own transaction control is removed, because the migration already runs in a transaction.
   const up = statementsOf(script).filter((each) => !transactionControl.test(outlineOf(each)));
   const isOutside = up.some((each) => needsNoTransaction.test(outlineOf(each)));
   const options = { ...(isOutside && { transaction: false }), ...optionsIn(script, file) };
@@ -30,11 +30,17 @@ export function parseScript(text: string, file: string): MigrationOptions {
   return { up: up.map(withLocalSetting), ...options };
 }
 
-/** Other tools close their connection after a migration. Here it goes on to serve requests. */
+/**
+ * Turns SET into SET LOCAL. Other tools close their connection after a migration, but here it is reused to
+ * serve requests.
+ */
 const withLocalSetting = (statement: string): string =>
   statement.replace(sessionSet, 'SET LOCAL ').replace(sessionSetConfig, '$1true');
 
-/** Without a transaction, a setting ends with its statement. Migrations have timeouts of their own. */
+/**
+ * Rejects SET in a migration without a transaction, where it would end with its statement. Timeout settings
+ * are allowed, because migrations have their own timeouts.
+ */
 function refuseSettings(statements: readonly string[], file: string): void {
   const setting = statements.find((each) => withLocalSetting(each) !== each && !/_timeout\b/i.test(each));
   if (setting === undefined) return;
@@ -46,7 +52,7 @@ function refuseSettings(statements: readonly string[], file: string): void {
 
 /** Splits a script at the semicolons that are outside strings, comments, parentheses and bodies. */
 export function statementsOf(script: string): string[] {
-  // The same length as the script, with all that is not code blanked out.
+  // Returns the script with everything but code blanked out, at the same length.
   const masked = (text: string): string => {
     if (breakpoint.test(text)) return ';'.padEnd(text.length);
     return (/^(--|\/\*)/.test(text) ? ' ' : '_').repeat(text.length);

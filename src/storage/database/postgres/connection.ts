@@ -8,7 +8,10 @@ import { type QueryOptions, StatementQuery } from './query.ts';
 import { noScope, type ServiceScope } from './scope.ts';
 import { initialSettingsSql, platformSettingsSql } from './settings.ts';
 
-/** What a connection keeps for one scope. The same text means another statement in another schema. */
+/**
+ * A connection's state for one service's scope. It is kept per scope, because the same SQL text is a
+ * different statement in another schema.
+ */
 interface ScopeState {
   readonly platformSettingsSql: string;
   /** Undefined if statements are sent without a name. */
@@ -45,7 +48,7 @@ export class PostgresConnection {
     this.#client = client as pg.PoolClient & pg.Client;
     this.#clock = clock;
     this.#defaultTimeoutMs = timeoutMs;
-    // Without a listener the event would end the process.
+    // Without an `error` listener, the event would crash the process.
     client.on('error', (error) => {
       this.failure ??= error;
     });
@@ -169,7 +172,7 @@ export class PostgresConnection {
     if (this.#watchdog === undefined) this.#watch();
     this.#client.query(query as string, (error, result) => {
       this.#inFlight.splice(this.#inFlight.indexOf(query), 1);
-      // The server begins with the next statement only now.
+      // Restart the response timeout, because the server only now begins the next pipelined statement.
       if (this.#inFlight.length > 0) this.#responseDueMs = this.#clock.nowMs() + timeoutMs;
       done(error, result);
     });

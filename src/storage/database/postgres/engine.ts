@@ -81,7 +81,8 @@ export class PostgresEngine implements Engine {
       const isLost = failure === 'connection';
       connection.release(isLost || endsSession(error));
 
-      // On a replica, a conflict is with WAL recovery, which would cancel a retry there as well.
+      // On a replica, a conflict comes from WAL replay and would cancel a retry too, so the replica is
+      // skipped.
       if (replica !== undefined && (isLost || failure === 'conflict'))
         this.#replicas.skip(server, 'failure');
       if (replica === undefined && isLost && (await this.#mayWrite(statement)))
@@ -109,7 +110,8 @@ export class PostgresEngine implements Engine {
     if (kind === undefined) return this.#runOn(server, await server.acquire({ scope }), statement);
 
     return server.withMigrationConnection((connection) => {
-      // A concurrent build waits for older transactions, and holds up no query meanwhile.
+      // A concurrent index build gets no lock timeout, because it has to wait for older transactions and
+      // blocks no query meanwhile.
       if (!/ concurrently\b/.test(outlineOf(statement.sql))) {
         // If the connection fails, the statement reports it.
         connection.command(`SET lock_timeout = ${limits.migrationLockMs}`).catch(() => {});

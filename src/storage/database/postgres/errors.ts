@@ -27,8 +27,9 @@ export const endsSession = (error: unknown): boolean => Object(error).severity =
 const outdated = new WeakSet<Error>();
 
 /**
- * Takes the error of a prepared statement that has succeeded before. It may succeed when it is parsed again
- * if its result type has changed, its name is unknown, or its parameters no longer fit the columns' types.
+ * Checks whether the error of a prepared statement that has succeeded before shows that it is outdated, and
+ * marks it if so. Parsing it again may help if its result type has changed, its name is unknown, or its
+ * parameters no longer fit the columns' types.
  */
 export function markOutdated(error: Error): void {
   const { code, routine } = error as { code?: unknown; routine?: unknown };

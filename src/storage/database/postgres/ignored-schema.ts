@@ -15,9 +15,9 @@ export function isOwnerOf({ service, hasNoMigrations }: ServiceTableOwner, owner
 }
 
 /**
- * Whether a release that ignored `schema` in the URL created the service's tables, so that they are in the
- * default schema, which `engine` uses. Such a release recorded no checksums. This release records them next,
- * which erases that evidence, so the finding is stored.
+ * Whether the service's tables are in the default schema, which `engine` uses, because an older release
+ * ignored `schema` in the URL. Such a release is recognized by its lack of migration checksums. This release
+ * adds them next, which erases that evidence, so the result is stored.
  */
 export async function wasSchemaIgnored(
   engine: Engine,
@@ -44,7 +44,7 @@ export async function wasSchemaIgnored(
   if ((await ownersIn('holdfast_ignored_schemas', 'WHERE name = $1', schema)).length > 0) return true;
   const named = owners.filter((owner) => !owner.startsWith('holdfast/'));
   if ((named.length > 0 ? named : owners).some((owner) => adopted.includes(owner))) return false;
-  // A database that refuses this write refuses the checksums too.
+  // Skipping this write on a read-only database is safe, because the checksums cannot be written either.
   if (service !== undefined && engine.isReady()) await store(engine, service, schema);
   return true;
 }

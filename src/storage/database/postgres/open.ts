@@ -53,7 +53,8 @@ async function openEngine(url: string, options: PostgresOptions, warn: WarnOnce)
     const scope = new ServiceScope({
       schema,
       statementTimeoutMs: hasOwnTimeout ? statementTimeoutMs : undefined,
-      // A service may lower its share. Only the URL can raise the total.
+      // A service's `poolSize` can lower its share of the shared pool. Only the URL can raise the pool's
+      // total size.
       permitsMax: connections !== undefined && poolSize < limits.connectionsMax ? poolSize : undefined,
     });
     return new PostgresEngine(lease, clock, scope);
@@ -118,7 +119,10 @@ async function connect(url: string, options: ClusterOptions, warn: WarnOnce): Pr
   return { cluster, replicas: new Replicas(cluster, options.clock), signals, holders, close };
 }
 
-/** The schema is a setting of the session. The client cannot tell in which mode a pooler runs. */
+/**
+ * Warns if the URL's schema is used behind a pooler. The schema is a session setting, and the client cannot
+ * tell whether the pooler runs in transaction mode.
+ */
 async function checkSchemaSetting(server: Server, warn: WarnOnce): Promise<void> {
   if (server.settings.schema === undefined) return;
 

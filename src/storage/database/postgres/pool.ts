@@ -44,7 +44,7 @@ export class ConnectionPool {
     this.#clock = clock;
     this.#permits = new Semaphore(clock, { size: poolSize, reserve, holders });
 
-    // A transaction may wait at a breakpoint for any time.
+    // Detects a debugger, under which a transaction may wait at a breakpoint indefinitely.
     const isDebugged = process.execArgv.some((argument) => argument.startsWith('--inspect'));
     // These are sent with SET, because PgBouncer refuses them as startup parameters.
     const settings =
@@ -114,7 +114,8 @@ export class ConnectionPool {
       return await this.#pool.connect();
     } catch (error) {
       const { isTlsOpen, plaintextString } = this.#url;
-      // As libpq does for a URL without `sslmode`, which is what Heroku and RDS hand out.
+      // Switch to TLS if the server demands it, as libpq does for a URL without `sslmode`. Heroku and RDS
+      // hand out such URLs.
       if (isTlsOpen && demandsTls(error)) this.#pool.options.ssl = { rejectUnauthorized: false };
       else if (plaintextString && lacksTls(error)) this.#pool.options.connectionString = plaintextString;
       else throw explainTls(error);

@@ -7,7 +7,7 @@ const { BOOL, INT2, INT4, INT8, TEXT, VARCHAR, UUID } = pg.types.builtins;
 const isInteger = (bound: number) => (text: string) =>
   /^(0|-?[1-9]\d*)$/.test(text) && Math.abs(Number(text)) < bound;
 
-/** By parameter type, the test of whether converting a text to that type loses nothing. */
+/** For each parameter type, a test of whether a string converts to that type without loss. */
 const isExactBy: ReadonlyMap<number, (text: string) => boolean> = new Map([
   [TEXT, () => true],
   [VARCHAR, () => true],
@@ -40,9 +40,10 @@ export class PreparedStatement {
   }
 
   /**
-   * Whether executing it by name means the same as parsing it again. The server has evaluated its literals
-   * once, at that time and in that time zone. It also keeps the parameter types when a migration changes a
-   * column, so '007' for a former INTEGER would be stored as '7'. The platform's own columns never change.
+   * Whether executing the prepared statement with these values is equivalent to parsing it again. The server
+   * evaluated its literals once, with the time and time zone of that moment. It also keeps the parameter
+   * types when a migration changes a column, so '007' for a former INTEGER would be stored as '7'. The
+   * platform's own columns never change.
    */
   accepts(values: readonly (string | Buffer | null)[]): boolean {
     if (this.columns === undefined || this.#hasTimeLiteral) return false;

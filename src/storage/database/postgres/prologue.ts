@@ -35,7 +35,7 @@ export class TransactionPrologue {
   #hasSavepoint = false;
   #isPlatformInSavepoint = false;
 
-  /** An exclusive transaction has queried for its lock. */
+  /** `isExclusive` means that the transaction has already run a query, to take its lock. */
   constructor(isExclusive: boolean) {
     this.#isExclusive = isExclusive;
   }
@@ -48,7 +48,8 @@ export class TransactionPrologue {
     const hasSnapshot = this.#isExclusive || this.#ofPlatform.length > 0;
     if (this.#isOver || !hasSnapshot || operationOf(sql).kind !== 'other') return false;
 
-    // What the platform has read stays valid only under the isolation that it chose.
+    // The handler's change of isolation level cannot go first once the platform has read, because those
+    // results are valid only under the platform's level.
     const hasRead = this.#ofPlatform.some(({ statement }) => operationOf(statement.sql).kind === 'read');
     const outline = outlineOf(sql);
     return (
@@ -81,7 +82,10 @@ export class TransactionPrologue {
     for (const statement of this.#ofHandler) await send(statement);
   }
 
-  /** The platform has acted on the first results, so a different one is a conflict. */
+  /**
+   * Repeats the platform's statements. It has already acted on their first results, so a different result
+   * counts as a conflict.
+   */
   async repeatPlatform(send: Send): Promise<void> {
     for (const { statement, result } of this.#ofPlatform) {
       const { rows, numAffectedRows } = await send(statement);

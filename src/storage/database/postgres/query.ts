@@ -92,7 +92,10 @@ export class StatementQuery extends Query {
       prepared.columns = prepared === this.#own ? this.columns : Columns.none;
   }
 
-  /** The server may or may not have the new statements, and a reused one may be the cause. */
+  /**
+   * Discards the prepared statements that this query used: the server may not have created the new ones, and
+   * a reused one may have caused the failure.
+   */
   failed(): void {
     for (const prepared of [...this.#parsed, this.#own]) if (prepared) this.#statements?.discard(prepared);
   }

@@ -15,8 +15,9 @@ export interface ScopeOptions {
 }
 
 /**
- * What distinguishes one service's statements from those of others on the same connections. Its settings are
- * made anew in each transaction, so they also hold behind a pooler that changes the session in between.
+ * The settings that distinguish one service's statements from those of others on the same connections. They
+ * are applied again in each transaction, so they also work behind a pooler that switches sessions between
+ * transactions.
  */
 export class ServiceScope implements PermitHolder {
   readonly permitsMax: number;

@@ -26,7 +26,10 @@ const primaryLsnSql = `CASE current_setting('synchronous_commit')
   WHEN 'off' THEN pg_current_wal_insert_lsn() ELSE pg_current_wal_flush_lsn() END - '0/0'`;
 const primaryTimelineSql = `('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int`;
 
-/** The control file learns of a new timeline late; the WAL receiver needs the role pg_read_all_stats. */
+/**
+ * Takes the highest of three sources, because the control file records a new timeline late, and the WAL
+ * receiver's view needs the role pg_read_all_stats.
+ */
 const standbyTimelineSql = `GREATEST((SELECT received_tli FROM pg_stat_wal_receiver),
   (pg_control_checkpoint()).timeline_id, (pg_control_recovery()).min_recovery_end_timeline)`;
 
@@ -104,10 +107,11 @@ export class Server {
       this.#pool.dismissWaiters();
     }
     const mode = this.health?.mode;
-    // A session keeps the read-only setting that it started with.
+    // Reconnect for the next health check, because a session keeps the read-only setting that it started
+    // with.
     if (mode === 'read-only') this.#control.reset();
     const wasReplica = before === 'read-only' || before === 'standby';
-    // Reads that hang on a failed replica are retried elsewhere.
+    // Close the pool's connections, so that reads that hang on a failed replica are retried elsewhere.
     if (mode !== before && wasReplica) this.#pool.reset();
   }
 
@@ -158,7 +162,7 @@ export class Server {
     const isRefusedWriteInRead = failure === 'read-only' && !isWrite;
     if (failure === 'statement' || isRefusedWriteInRead) return error;
     if (isOutdated(error)) this.#pausePreparing();
-    // The next health check must see what a new session sees.
+    // Reconnect, so that the next health check sees the read-only setting that a new session gets.
     if (failure === 'read-only') this.#control.reset();
     return new DatabaseUnavailable(error, {
       isTransient: failure !== 'refused',
@@ -193,7 +197,8 @@ export class Server {
         return connection.command<Row>(sql, limits.connectTimeoutMs);
       });
     } catch (error) {
-      // One closed connection does not mean that the server is down.
+      // Retry once unless this was a timeout, because one closed connection does not mean that the server is
+      // down.
       const hasTimedOut = this.#clock.nowMs() - startMs >= limits.connectTimeoutMs / 2;
       if (isRetry || hasTimedOut) throw error;
       return this.#query(sql, true);

@@ -85,7 +85,8 @@ async function create(query: Query, service: string): Promise<Schema> {
   await query(`CREATE SCHEMA ${name}`);
   await grantUsageAsOnDefaultSchema(query, name);
   await query(`CREATE TABLE ${name}.${marker} ()`);
-  // Without its own history, the service would find that of the default schema on its search path.
+  // Create the migration history tables now. Otherwise the service would find those of the default schema on
+  // its search path.
   for (const [table, columns] of Object.entries(historyTableSql)) {
     await query(`CREATE TABLE ${name}.${table} ${columns}`);
   }
@@ -117,7 +118,8 @@ async function hasDataInDefaultSchema(
       const owners = await query('SELECT service FROM schema_versions');
       if (owners.some(({ service }) => isOwnerOf(tenant, String(service)))) return true;
     } else {
-      // A service that gets its first migration now may have jobs, events or keys already.
+      // Check the platform's tables too, because a service without earlier migrations may already have jobs,
+      // events or keys there.
       const rows = await query(`SELECT FROM ${name} WHERE service = $1 LIMIT 1`, tenant.service);
       if (rows.length > 0) return true;
     }

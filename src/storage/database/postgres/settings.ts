@@ -1,7 +1,8 @@
 /**
- * A handler, or a trigger that it fires, may change the role or the search path, as for row-level security.
- * So the platform's statements run between two commands that set the handler's settings aside and bring them
- * back. Both travel in the round trip of another statement, and last only until the transaction ends.
+ * A handler, or a trigger that it fires, may change the role or the search path, for example for row-level
+ * security. So the platform's statements run between two commands that save and restore the handler's
+ * settings. Both commands share the round trip of another statement, and last only until the transaction
+ * ends.
  */
 import pg from 'pg';
 

@@ -38,7 +38,8 @@ export class PostgresSignals implements Signals {
   }
 
   send(topic: string): void {
-    // Behind a pooler, where this instance cannot listen, the others cannot either.
+    // Skip the signal if this instance cannot listen, as behind a pooler, because the other instances cannot
+    // listen either.
     if (!this.isListening()) return;
     this.#unsent.add(topic);
     if (!this.#isSending) void this.#sendAll();

@@ -41,8 +41,9 @@ const id = 'pg_current_xact_id() AS id';
 const startOverSql = (scope: ServiceScope): string =>
   ['ROLLBACK AND CHAIN', ...scope.inTransaction].join('; ');
 
-// A snapshot is taken before a statement waits for the exclusive lock. So one transaction waits, and hands
-// the lock to a second as a session lock. Chaining them makes a pooler keep both on one connection.
+// PostgreSQL takes the snapshot before a statement waits for the exclusive lock, so it would be stale.
+// Therefore one transaction waits, and hands the lock to a second as a session lock. Chaining the two makes a
+// pooler keep both on one connection.
 const handOverLockSql = (scope: ServiceScope): string =>
   `SELECT pg_advisory_lock(${exclusiveLock + scope.lockOffset}); ${startOverSql(scope)}`;
 const takeOverLockSql = ({ lockOffset }: ServiceScope): string =>
@@ -71,7 +72,8 @@ function lockSql(kind: BeginOptions['kind'], scope: ServiceScope): string {
   if (kind === 'migration lock') {
     return `${start}; SET LOCAL idle_in_transaction_session_timeout = ${limits.migrationMsMax}; SELECT ${id}`;
   }
-  // Waiting for the exclusive lock holds up no other statement, and keeps the place in the queue.
+  // The lock timeout is disabled: waiting for the exclusive lock blocks no other statement, and keeps this
+  // transaction's place in the queue.
   return `${start}; SET LOCAL lock_timeout = 0;
     SELECT pg_advisory_xact_lock(${exclusiveLock + scope.lockOffset});
     SET LOCAL lock_timeout = ${limits.migrationLockMs}; SELECT ${id}`;
@@ -95,9 +97,9 @@ class PostgresTransaction implements Session {
   readonly #options: BeginOptions;
   readonly #isWrite: boolean;
   readonly #timeoutMs: number | undefined;
-  /** A migration reads committed data, and so has no snapshot to protect. */
+  /** Undefined for a migration, which runs at READ COMMITTED and so has no snapshot to protect. */
   readonly #prologue: TransactionPrologue | undefined;
-  /** BEGIN travels with the first statement. */
+  /** BEGIN is sent in the same round trip as the first statement. */
   #hasBegun = false;
   #inFlight: Promise<unknown> | undefined;
   /** Set if a command of the platform has failed. A later statement could run outside the transaction. */

@@ -10,7 +10,7 @@ export interface UrlSettings {
   readonly usesChannelBinding: boolean;
   /** Whether named prepared statements may be used. */
   readonly mayPrepare: boolean;
-  /** Whether the URL leaves it to the server to demand TLS. */
+  /** Whether the URL does not specify TLS, so that it is used only if the server demands it. */
   readonly isTlsOpen: boolean;
   /** What to connect to if the server offers no TLS, where the URL allows that. */
   readonly plaintextString: string | undefined;
@@ -93,7 +93,8 @@ function translateTls(
   if (kept.get('sslrootcert') === 'system') kept.set('sslmode', 'verify-full').delete('sslrootcert');
   const mode = kept.get('sslmode') ?? (given.get('sslaccept') === 'strict' ? 'prefer' : undefined);
   if (mode === undefined || mode === 'disable' || mode === 'no-verify') return false;
-  // Unlike libpq, Holdfast verifies in these modes. Saying so keeps that true when `pg` changes its default.
+  // Unlike libpq, Holdfast verifies the certificate in these modes. Setting that explicitly keeps it so if
+  // `pg` changes its default.
   const isLikeLibpq = kept.get('uselibpqcompat') === 'true' && kept.has('sslmode');
   if (!isLikeLibpq) kept.set('sslmode', 'verify-full');
   // Across a network, an attacker could bypass certificate verification by claiming that there is no TLS.

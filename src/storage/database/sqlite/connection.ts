@@ -18,7 +18,8 @@ export class SqliteConnection {
 
   constructor(file: string) {
     this.native = new DatabaseSync(file);
-    // Otherwise a statement that writes many rows spills its undo journal to a temporary file.
+    // Keep temporary data in memory, or a statement that writes many rows would spill its undo journal to a
+    // temporary file.
     this.native.exec('PRAGMA temp_store = MEMORY');
   }
 

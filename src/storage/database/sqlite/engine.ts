@@ -67,7 +67,7 @@ class SqliteEngine implements Engine {
   }
 
   async open(warn: WarnOnce): Promise<void> {
-    // The last pragma reads, which makes SQLite create the log.
+    // The last pragma reads the database, which makes SQLite create the write-ahead log.
     const pragmas = 'PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA data_version;';
     await this.#whenFree(() => this.#writer.native.exec(pragmas));
     this.#checks = await this.#whenFree(() => new ColumnChecks(this.#writer.native, warn));

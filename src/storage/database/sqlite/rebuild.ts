@@ -26,7 +26,8 @@ export class TableRebuild {
           'Deletions do not cascade in a migration that drops a table: delete those rows explicitly.',
       );
     }
-    // The copy of a table continues after its highest id, and would reuse the ids of deleted rows.
+    // Restore the id counters, because a copied table continues after its highest id and would reuse the ids
+    // of deleted rows.
     for (const { name, seq } of this.#sequences) {
       const update = this.#native.prepare('UPDATE sqlite_sequence SET seq = max(seq, ?) WHERE name = ?');
       update.run(BigInt(seq as number), String(name));

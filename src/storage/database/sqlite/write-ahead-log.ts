@@ -1,7 +1,10 @@
 import type { FileHandle } from 'node:fs/promises';
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 
-/** Node ends the process if it collects an open `FileHandle`, so a dropped database closes its own. */
+/**
+ * Closes the file of a database that is garbage-collected without being closed, because Node ends the process
+ * if it collects an open `FileHandle`.
+ */
 const dropped = new FinalizationRegistry<FileHandle>((file) => void file.close().catch(() => {}));
 
 /**

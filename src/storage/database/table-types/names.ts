@@ -29,7 +29,10 @@ const dialect = {
   createQueryCompiler: () => new PostgresQueryCompiler(),
 };
 
-/** Whether a query with these `keys` names the column. `line_1` is read as `line1`, and sent so. */
+/**
+ * Whether a query that uses these `keys` can address the column. For example, `line_1` is read as `line1`,
+ * and is then also sent as `line1`.
+ */
 export function isColumnReachableByKey(
   column: Names,
   keys: Names,
@@ -41,7 +44,8 @@ export function isColumnReachableByKey(
     const { sql } = db.selectFrom(keys.table).select(keys.name).compile();
     return [...column.table.split('.'), column.name].every((name) => sql.includes(quoteIdentifier(name)));
   } catch {
-    // A plugin may need a request, for example for its tenant.
+    // Assume that it can if a plugin throws, since a plugin may need a request context, for example for its
+    // tenant.
     return true;
   }
 }

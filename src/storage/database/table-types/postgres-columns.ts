@@ -31,7 +31,7 @@ const columnsSql = `WITH RECURSIVE bases (oid, base) AS (
       WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')
   ORDER BY relname, nspname, attnum`;
 
-/** What the driver parses. It returns every other type as text, an array of enums too. */
+/** The types that the driver parses. It returns every other type as text, including arrays of enums. */
 const parsedTypes: readonly (readonly [RegExp, string | undefined])[] = [
   [/^(int[248]|float[48]|oid)$/, 'number'],
   [/^_(int[24]|float[48]|oid|numeric)$/, 'number[]'],
@@ -79,7 +79,10 @@ export async function postgresColumns(
   }
 }
 
-/** A parameter would override the path, and send the migrations to the user's own database. */
+/**
+ * Returns the URL with another database. A parameter that names the database would override the path, and
+ * send the migrations to the user's own database.
+ */
 function withDatabase(url: string, name: string): string {
   const [, server = '', query = ''] = /^(\w+:\/\/[^/?#]*)[^?#]*\??([^#]*)/.exec(url) ?? [];
   const isKept = (pair: string): boolean =>

@@ -84,7 +84,8 @@ function portable(Base: new () => DefaultQueryCompiler, system: Engine['system']
       const { value } = node;
       const name = `${column.table}.${column.name}`;
       if (column.type === placeholders.json[system]) return ValueNode.create(jsonText(value, name));
-      // `pg` would send an SQL array, and an empty one is also valid JSON: an empty object.
+      // Serialize arrays as JSON here. `pg` would send an SQL array, and an empty one, `{}`, would be stored
+      // as an empty JSON object.
       if (Array.isArray(value) && /^jsonb?$/.test(column.type))
         return ValueNode.create(JSON.stringify(value));
       const difference = system === 'sqlite' ? differenceOf(value, column, this.#catalog) : undefined;

@@ -61,7 +61,8 @@ export class PostgresDifferenceChecker {
     if (checks.count >= limits.checksPerStatementMax) return;
     const count = checks.count++;
     const outline = outlineOf(sql);
-    // A library that reads SQLite's own catalog has another statement for PostgreSQL.
+    // Skip statements on SQLite's own catalog, because a library that reads it uses a different statement on
+    // PostgreSQL.
     if (/\bsqlite_(master|schema)\b/.test(outline)) return;
 
     const rows = result.rows.slice(0, limits.checkedRowsMax) as Record<string, unknown>[];

@@ -15,7 +15,7 @@ export function bindParameters(
     const problem = isExempt ? undefined : problemOf(value, system);
     if (problem === undefined) return system === 'sqlite' ? forSqlite(value) : forPostgres(value);
     const text = `Parameter ${index + 1} cannot be stored: it is ${problem}.`;
-    // Malformed text comes from a client. Any other value is a mistake of the program.
+    // Malformed text is the client's error. Any other invalid value is a bug in the program.
     throw typeof value === 'string' ? new HoldfastError('invalid_argument', text) : new TypeError(text);
   };
   return { sql, parameters: parameters.map(bind) };
@@ -39,8 +39,9 @@ function problemOf(value: unknown, system: Engine['system']): string | undefined
 }
 
 /**
- * `pg` sends a Date as local time, which TIMESTAMP columns rely on, but drops the seconds of the offset. Most
- * zones had such an offset before they adopted standard time, and those instants would move.
+ * Converts a parameter for PostgreSQL. `pg` sends a Date as local time, which TIMESTAMP columns rely on, but
+ * drops the seconds of the UTC offset. Most zones had such offsets before they adopted standard time, so
+ * dates from then would shift.
  */
 function forPostgres(value: unknown): unknown {
   if (!isDate(value) || value.getSeconds() === value.getUTCSeconds()) return value;

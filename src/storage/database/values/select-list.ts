@@ -18,7 +18,7 @@ const tableStarts = wordSet('from join lateral ,');
 const commonTableModifiers = wordSet('not materialized');
 const keywordsBeforeGroups = wordSet('from using values select join and or in else then');
 
-/** A branch of a UNION whose columns are not listed beside those of the others. */
+/** Matches a UNION branch whose columns cannot be lined up with those of the other branches. */
 const untracedBranch = /(select|,|\.) \*|\b(union|intersect|except)( all)? (\(|values)/;
 
 /**

@@ -1,8 +1,8 @@
 import { mapSql } from '../sql-text.ts';
 
 /**
- * The placeholders of migrations. On SQLite a portable type has a name of its own, which selects its decoder
- * and gives it the right affinity, so that columns with ordinary type names are read as they always were.
+ * The type placeholders of migrations. On SQLite each portable type has its own type name, which selects its
+ * decoder and gives it the right affinity. Columns with ordinary type names are therefore not converted.
  */
 export const placeholders = {
   id: {

@@ -21,10 +21,10 @@ export type ReplayStart =
   | { readonly kind: 'newer'; readonly name: string };
 
 /**
- * Chooses the newest intact snapshot. One older than a damaged one, or the empty state, is acceptable only if
- * all records in between exist. The empty state cannot replace a snapshot at position 0, which holds data
- * that no record does, such as a state received from a peer. Such a snapshot is kept as long as the records
- * from 0 on, so if none is found beside them, none was made.
+ * Chooses the newest intact snapshot. Falling back to an older snapshot, or to the empty state, is allowed
+ * only if all records since then exist. The empty state cannot replace a snapshot at position 0, which holds
+ * data that no record does, such as a state received from a peer. Such a snapshot is kept as long as the
+ * records from position 0 are, so if those exist without it, none was ever made.
  */
 export function* chooseReplayStart(
   place: JournalLocation,

@@ -23,8 +23,8 @@ export function* makeLastWriteDurable(
     const written = yield* tryDiskOperation<void>((done) => file.write(from, bytes, done));
     if (written.ok) return;
     if (written.failure.kind !== 'full') throw new StepFailure(written.failure);
-    // There is no space for a rewrite, as on a copy-on-write file system. A sync covers a killed process, but
-    // not a failed write.
+    // There is no space to rewrite the data, as on a copy-on-write file system, so only sync it. That is
+    // enough after a killed process, but not after a failed write.
     yield* awaitDiskOperation<void>((done) => file.sync(done));
   } finally {
     yield* tryDiskOperation<void>((done) => file.close(done));

@@ -10,7 +10,9 @@ import { JournalUnderTest } from './subject.ts';
 /** The records per run are limited, because every recovery reads them all. */
 const recordsMax = 1000;
 
-/** A replaced disk is a different journal, which is a matter for the replication layer. */
+/**
+ * Disk replacement is not among the faults, because recovering from it is the job of the replication layer.
+ */
 const kinds: readonly FaultKind[] = [
   'crash',
   'power-cut',

@@ -21,9 +21,9 @@ function commandOf({ encoded, commandBytes }: { encoded: Uint8Array; commandByte
 const empty = new Uint8Array(0);
 
 /**
- * The state machine and how far the log has taken it. Only committed entries take effect, each once and in
- * order, so that no two replicas ever apply different ones at an index (Raft, 5.4.3: State Machine Safety).
- * State and index change in one step.
+ * The state machine and the index of its last applied entry. Only committed entries are applied, each once
+ * and in order, so that no two replicas ever apply different ones at an index (Raft, 5.4.3: State Machine
+ * Safety). The state and the index change in one step.
  */
 export class AppliedState {
   readonly #machine: StateMachine;

@@ -198,7 +198,7 @@ export class Consensus {
   #onRequestVote(from: Member, request: RequestVote): void {
     const { state, election, outbox, floor } = this.#options;
     const { term, last, isPreVote, isHandover } = request;
-    // A replica that hears from a leader does not help to depose it (thesis, 4.2.3).
+    // A replica that has recently heard from a leader refuses to vote for a challenger (thesis, 4.2.3).
     const hasLeader = !this.#isLeaderLost && outbox.nowMs - this.#contactMs < limits.electionMs;
     if ((this.#lead !== undefined || hasLeader) && !isHandover) return;
     const isGood = election.isUpToDate(last, floor());

@@ -106,7 +106,7 @@ export type Report =
    * reported what they know.
    */
   | { readonly type: 'doubt'; readonly why: 'damaged' | 'old-copy' | 'blank' }
-  /** The peers started a new log without this replica, which has its own log and therefore stays out. */
+  /** The peers started a new log without this replica. It has a log of its own, so it does not join them. */
   | { readonly type: 'stranger' }
   | { readonly type: 'recollected'; readonly tookMs: number }
   | { readonly type: 'handover'; readonly to: number }

@@ -177,8 +177,8 @@ export class Leadership {
   }
 
   /**
-   * The voters that have kept up for long enough, highest id first. Unless `isAny`, only those with an id
-   * above the local one.
+   * Returns the voters that have kept up for long enough, highest id first. Unless `isAny` is set, only those
+   * with a higher id than this replica are included.
    */
   successors(steadySinceMs: number, isAny: boolean): readonly Seat[] {
     const { state, buffers } = this.#options;

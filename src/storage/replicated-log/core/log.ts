@@ -1,7 +1,7 @@
 import { assert, must } from '../../../foundation/std/index.ts';
 import type { LogEntry, LogPosition } from './entry.ts';
 
-/** How many entries, or bytes of them, are dropped at the front before memory is moved. */
+/** The minimum number of dropped entries, or of their bytes, before the array is compacted. */
 const shiftEntriesMin = 1_024;
 const shiftBytesMin = 1024 * 1024;
 

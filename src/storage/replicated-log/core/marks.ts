@@ -1,7 +1,7 @@
 /**
- * Tracks how many votes and entries (promises) each peer has made durable. A replica includes this count, its
- * mark, in every message. One that returns with a lower mark than its peers remember has a new disk or an old
- * copy, and has lost promises.
+ * Tracks how many votes and entries (together called promises) each peer has made durable. A replica includes
+ * this count, its mark, in every message. A replica that restarts with a lower mark than its peers remember
+ * has a new or restored disk, and has lost votes or entries.
  */
 export class PeerDurableCounts {
   readonly #marks = new Map<number, number>();

@@ -14,8 +14,8 @@ export class EffectOutbox {
   #state: PersistentState | undefined;
 
   /**
-   * Sets the persistent state, which supplies each message's count of durable votes and entries, and reports
-   * when one is durable.
+   * Connects the persistent state. It supplies the count of durable votes and entries that each message
+   * carries, and reports when a record is durable.
    */
   belongTo(state: PersistentState): void {
     this.#state = state;

@@ -192,9 +192,10 @@ export class PersistentState {
   }
 
   /**
-   * Replaces the entries from `first` on, skipping those that a snapshot covers. A snapshot may reflect
-   * records that follow it in the journal, because they waited for disk space. Each of those is then replayed
-   * on top of its own effect, and entries that the last of them truncated must not reappear.
+   * Replaces the entries from `first` on, skipping those that a snapshot covers. A snapshot may already
+   * reflect records that follow it in the journal, because they were waiting for disk space. Such records are
+   * replayed on a state that already includes them, and entries that the last of them truncated must not
+   * reappear.
    */
   replayEntries(first: number, entries: readonly LogEntry[]): void {
     const { log } = this;

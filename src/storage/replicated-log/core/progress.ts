@@ -73,7 +73,7 @@ export class FollowerProgress {
     if (this.state === 'snapshot') this.#probe(this.next);
   }
 
-  /** The link is new, so the follower may have less on its disk than before. */
+  /** Resets the progress after a reconnect, because the follower may have restarted with less on its disk. */
   linked(): void {
     const next = this.match > 0 ? this.match + 1 : this.next;
     this.match = 0;

@@ -6,9 +6,9 @@ import type { EffectOutbox } from './outbox.ts';
 import type { PersistentState } from './persistent-state.ts';
 
 /**
- * Changes of the members, one at a time (thesis, 4.1): a new one is a learner until it has kept up with
- * what is committed, then a voter (4.2.1). Nothing is changed before an entry of the present term is
- * committed (Ongaro, "bug in single-server membership changes", raft-dev, 2015).
+ * Changes the membership one server at a time (thesis, 4.1). A new member is a learner until it has caught up
+ * with the committed entries, and then becomes a voter (4.2.1). No change begins before an entry of the
+ * current term is committed (Ongaro, "bug in single-server membership changes", raft-dev, 2015).
  */
 export class Reconfiguration {
   readonly #state: PersistentState;
@@ -56,7 +56,10 @@ export class Reconfiguration {
     this.#end({ kind: 'unknown' });
   }
 
-  /** A new member that never starts can be removed again; otherwise it would block changes for ever. */
+  /**
+   * Whether a change may begin. Removing a new member that never started is allowed, because it would
+   * otherwise block all changes forever.
+   */
   #mayBegin(change: Change, commit: number): boolean {
     const pending = this.#pending?.change;
     const isGivenUp = change.kind === 'remove' && pending?.kind === 'add' && pending.id === change.id;

@@ -79,7 +79,7 @@ export class ReplicaRecovery {
   /** The time to repeat the requests, or to stop waiting. */
   get wakeAtMs(): number {
     if (this.#isOver) return Number.POSITIVE_INFINITY;
-    // Once the wait for slow peers is over, its end needs no further wake-up.
+    // Once the timeout for slow peers has passed, no further wake-up is needed for it.
     const isPatient = this.#enoughAtMs > this.#judgedMs;
     return isPatient ? Math.min(this.#requestAtMs, this.#enoughAtMs) : this.#requestAtMs;
   }
@@ -134,7 +134,8 @@ export class ReplicaRecovery {
 
   #hasForgotten(responses: readonly RecoveryResponse[]): boolean {
     if (responses.some(({ mark }) => mark > this.#state.mark)) return true;
-    // If any peer has data, this empty disk has replaced an earlier one.
+    // If any peer has data, this is not a new cluster, so this empty disk must have replaced one that had
+    // data.
     return this.#condition === 'blank' && responses.some(({ isBlank }) => !isBlank);
   }
 

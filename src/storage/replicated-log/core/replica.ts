@@ -18,7 +18,10 @@ export interface ReplicaOptions {
   readonly seed: number;
   readonly machine: StateMachine;
   readonly buffers: LogBuffers;
-  /** How long a replica with an intact disk waits for peers that might remember more than it does. */
+  /**
+   * How long a replica with an intact disk waits for its peers to report whether it has lost votes or
+   * entries.
+   */
   readonly recallPatienceMs: number;
   readonly watch?: WatchApplied | undefined;
 }

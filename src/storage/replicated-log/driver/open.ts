@@ -92,8 +92,8 @@ class Opening {
   }
 
   /**
-   * Damage is recorded before it is repaired. The peers have what the disk has lost, and the replica does not
-   * participate until they have reported it.
+   * Opens the journal. Damage is recorded before it is repaired. The peers still have the lost data, and the
+   * replica does not participate until they have reported what they know.
    */
   #open(onDamage: 'stop' | 'truncate'): void {
     const { host, segmentBytes, fatal, observe = ignore } = this.#options;

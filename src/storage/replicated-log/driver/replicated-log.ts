@@ -215,7 +215,7 @@ export class ReplicatedLog {
       case 'answer':
       case 'read-answer':
       case 'change-answer':
-        // The requester is the callback that came with the request.
+        // The core treats `requester` as opaque. It is the callback that was passed in with the request.
         (effect.requester as (result: unknown) => void)(effect.answer);
         break;
       case 'status':
@@ -228,7 +228,9 @@ export class ReplicatedLog {
     }
   }
 
-  /** All proposals of one turn share a record and a message. */
+  /**
+   * Defers the flush, so that all proposals of one event loop turn share one journal record and one message.
+   */
   #flushSoon(): void {
     if (this.#isFlushDue || this.#isClosed) return;
     this.#isFlushDue = true;

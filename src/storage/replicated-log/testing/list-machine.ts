@@ -9,7 +9,7 @@ export class ListMachine implements StateMachine {
     return Buffer.from(`${this.texts.length - 1}`);
   }
 
-  /** Yields one chunk per text. */
+  /** Returns the snapshot, with one chunk for each text in the list. */
   snapshot(): () => Uint8Array | undefined {
     const texts = [...this.texts];
     return () => {

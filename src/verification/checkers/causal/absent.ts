@@ -82,7 +82,9 @@ class Round {
   readonly #unknown: VisibleWrites;
   /** Whether this round inferred a delete that the clocks do not reflect yet. */
   isNew = false;
-  /** The reads without a possible source, limited to as many as an explanation examines. */
+  /**
+   * The reads that no delete can explain. Only as many are kept as the explanation of a violation examines.
+   */
   readonly inexplicable: UnexplainedEmptyRead[] = [];
   /** The reads that saw one of several deletes. */
   readonly unsettled = new IntList();
@@ -94,7 +96,10 @@ class Round {
     this.#unknown = unknownWrites(setting.layout, setting.source);
   }
 
-  /** @param mayBeNew Whether to infer deletes that the clocks do not reflect, which needs another sweep. */
+  /**
+   * @param mayBeNew Whether to infer deletes that the vector clocks do not reflect yet, which requires
+   * recomputing the clocks.
+   */
   run(reads: Int32Array, mayBeNew: boolean): void {
     const { acknowledged, deletes } = this.#setting;
     const others = reads.filter((read) => !this.#isAsBefore(read));

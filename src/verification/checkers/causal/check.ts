@@ -69,8 +69,8 @@ function violated(graph: OrderGraph, evidence: ViolationEvidence): CausalVerdict
 }
 
 /**
- * Yields the reads that the clock computation did not reach, beginning with those at which it stopped. Some
- * of them are on a cycle.
+ * Yields the reads that the vector clock computation did not reach, beginning with those at which it stopped.
+ * Some of them are on a cycle.
  */
 function* readsLeft({ layout: { start }, source }: OrderGraph, next: Int32Array): Iterable<number> {
   for (let session = 0; session < next.length; session++) {

@@ -89,7 +89,7 @@ export class VectorClocks {
     return this.entry(write, at(this.#layout.session, operation)) >= operation;
   }
 
-  /** Whether all of a write's past is in the past of a read. */
+  /** Whether everything that happens before the write also happens before the read. */
   hasPastOf(read: number, write: number): boolean {
     for (let session = 0; session < this.#width; session++) {
       if (this.entry(write, session) > this.entry(read, session)) return false;

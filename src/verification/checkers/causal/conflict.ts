@@ -9,8 +9,9 @@ import { type OrderEdge, pathFrom, pathTo } from './paths.ts';
 import { GraphSearch } from './search.ts';
 
 /**
- * Finds a cycle with at least two inferred orders, and with as few operations as possible. It tries the
- * shortest cycle through each of up to `limits.cyclesMax` inferred orders, first those that lie on `cycle`.
+ * Finds a cycle with at least two inferred ordering edges, and with as few operations as possible. It tries
+ * the shortest cycle through each of up to `limits.cyclesMax` inferred edges, first those that lie on
+ * `cycle`.
  */
 export function findWriteConflict(
   graph: OrderGraph,
@@ -62,7 +63,10 @@ function orderOf(graph: OrderGraph, link: OrderEdge, shown: ReadonlySet<number> 
   return { link: { ...link, why: { type: 'inferred', read: must(past.at(-1), 'a link').to } }, past };
 }
 
-/** Chooses each order's explanation again, preferring operations that the other orders already show. */
+/**
+ * Chooses each edge's explanation again, preferring operations that the explanations of the other edges
+ * already show.
+ */
 function sharing(graph: OrderGraph, orders: readonly CycleEdge[]): readonly CycleEdge[] {
   return orders.reduce((chosen, { link }, index) => {
     const shown = operationsOf(chosen.filter((_, other) => other !== index));

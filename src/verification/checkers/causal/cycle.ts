@@ -4,13 +4,13 @@ import { at, none } from './ints.ts';
 const state = { unseen: 0, open: 1, done: 2 } as const;
 
 /**
- * The operations of a cycle, each before the one it precedes, or undefined when there is none. A depth-first
- * search along predecessors that keeps its stack in an array: a path can be as long as the history.
+ * Returns the operations of a cycle in order, or undefined if there is none. The depth-first search follows
+ * predecessors, and keeps its stack in an array because a path can be as long as the history.
  */
 export function findCycle(graph: OrderGraph): readonly number[] | undefined {
   const states = new Int32Array(graph.count);
   const stack = new Int32Array(graph.count);
-  /** Which predecessor comes next, for each operation on the stack. */
+  /** For each operation on the stack, the index of the next predecessor to visit. */
   const next = new Int32Array(graph.count);
 
   for (let root = 0; root < graph.count; root++) {

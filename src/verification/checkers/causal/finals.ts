@@ -15,7 +15,10 @@ export function findDivergence(layout: HistoryLayout): ViolationEvidence | undef
   return undefined;
 }
 
-/** Two absent values are equal, because one replica may have collected the tombstone that the other names. */
+/**
+ * Two absent values count as equal, because one replica may have garbage-collected the tombstone that the
+ * other still reports.
+ */
 function isSame(layout: HistoryLayout, one: number, other: number): boolean {
   if (at(layout.code, one) !== at(layout.code, other)) return false;
   return at(layout.code, one) === code.absent || at(layout.mark, one) === at(layout.mark, other);

@@ -16,7 +16,7 @@ export class OrderGraph {
   readonly count: number;
   readonly #from: Int32Array;
   readonly #read: Int32Array;
-  /** Where the inferred predecessors of each operation begin. */
+  /** For each operation, the offset at which its inferred predecessors begin. */
   readonly #first: Int32Array;
   /** Built lazily, because only the explanation of a violation searches from a write to its reads. */
   #readers: IndexGroups | undefined;

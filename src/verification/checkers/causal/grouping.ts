@@ -3,7 +3,7 @@ import { at } from './ints.ts';
 export interface IndexGroups {
   /** All indexes, sorted by group, and in ascending order within a group. */
   readonly order: Int32Array;
-  /** Where in `order` each group begins, and the end of the last one. */
+  /** The offset in `order` at which each group begins, followed by the end of the last group. */
   readonly start: Int32Array;
 }
 

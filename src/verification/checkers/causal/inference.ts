@@ -39,9 +39,9 @@ export function inferOrders(
   const seenDeletes = new VisibleWrites(layout, inPast, source);
 
   /**
-   * For reads of one key and session, infers that each write in a read's causal past precedes the write that
-   * it returned. This is the checker's innermost loop. It works run by run, so that its cursors stay in
-   * registers.
+   * For the reads of one key and session, infers that each write in a read's causal past precedes the write
+   * that the read returned. This is the checker's innermost loop. It processes one run of writes at a time,
+   * so that its cursors stay in registers.
    */
   function orderBefore(visible: VisibleWrites, key: number, reads: Int32Array): void {
     const { where, writes } = visible;
@@ -59,7 +59,8 @@ export function inferOrders(
         if (cursor === start) continue;
 
         const seen = at(source, read);
-        // Happens-before already implies this order, through the point where the write is visible.
+        // The order need not be recorded if happens-before already implies it, through the operation at which
+        // the write becomes visible.
         const isImplied = seen < count && at(where, cursor - 1) <= clocks.entry(seen, session);
         if (isImplied || at(writes, cursor - 1) === seen) continue;
 

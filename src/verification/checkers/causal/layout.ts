@@ -13,7 +13,9 @@ export class HistoryLayout {
   readonly keyCount: number;
   /** The number of sessions, which are numbered from 0. Higher numbers are final states. */
   readonly sessionCount: number;
-  /** The first operation of each session and final state, and the end of the last one. */
+  /**
+   * The index of the first operation of each session and final state, followed by the end of the last one.
+   */
   readonly start: Int32Array;
   readonly session: Int32Array;
   readonly code: Int32Array;
@@ -22,8 +24,8 @@ export class HistoryLayout {
   /** For each value or delete id (a `Mark`), the operation that writes it, or `none`. */
   readonly writer: Int32Array;
   /**
-   * The previous operation of the same session. Unknown writes are skipped: they are in no operation's past
-   * until they are read.
+   * The previous operation of the same session. Writes with an unknown outcome are skipped, because they are
+   * in no operation's causal past until they are read.
    */
   readonly previous: Int32Array;
   readonly #columns: ReturnType<CausalHistory['columns']>;

@@ -5,7 +5,7 @@ import { type GraphSearch, readEdge } from './search.ts';
 export type OrderReason =
   | { readonly type: 'session-order' }
   | { readonly type: 'reads-from' }
-  /** A final state is read after everything. */
+  /** The edge leads to a final state, which is read after all operations. */
   | { readonly type: 'end' }
   /** `read` returned the value of the link's `to`, although `from` is in its causal past. */
   | { readonly type: 'inferred'; readonly read: number };

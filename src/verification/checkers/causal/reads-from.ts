@@ -4,9 +4,9 @@ import type { HistoryLayout } from './layout.ts';
 import { code, isDelete, isRead } from './operation.ts';
 
 /**
- * Computes the relation `wr`: for each read, the write whose value it returned. A read that found nothing has
- * a writer only if the store reported which delete it saw; the others have `none`, and absent.ts examines
- * them. `bad` is a violation that a single read shows by itself.
+ * Computes the reads-from relation (`wr`): for each read, the write whose value it returned. A read that
+ * found nothing has a writer only if the store reported which delete it saw; the others have `none`, and
+ * absent.ts examines them. `bad` is a violation that a single read shows by itself.
  */
 export function readsFrom(layout: HistoryLayout): {
   readonly source: Int32Array;

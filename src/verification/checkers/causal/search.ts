@@ -28,7 +28,10 @@ export class GraphSearch {
   /** The frontier to expand runs from `taken` to just before `found`. */
   #taken = 0;
   #found = 0;
-  /** For each session, how far the search has got: it has found all operations before this, or from it on. */
+  /**
+   * For each session, the boundary of the operations found so far: a backward search has found all before it,
+   * and a forward search all from it on.
+   */
   readonly #edge: Int32Array;
   #hasFoundFinals = false;
 

@@ -8,21 +8,22 @@ import type { HistoryLayout } from './layout.ts';
  * A cursor in each run finds that write, and only moves forward while clocks grow.
  */
 export class VisibleWrites {
-  /** The runs of a key: from `first[key]` to before `first[key + 1]`. */
+  /** The range of runs for each key: from `first[key]` up to, but excluding, `first[key + 1]`. */
   readonly first: Int32Array;
   /** The session of each run. */
   readonly session: Int32Array;
   /** The entries of all runs: a write, and the operation at which it becomes visible. */
   readonly writes: Int32Array;
   readonly where: Int32Array;
-  /** Where a run begins, and the end of the last one. */
+  /** The offset at which each run begins, followed by the end of the last run. */
   readonly start: Int32Array;
   /** One past the last write found in each run. */
   readonly #cursor: Int32Array;
 
   /**
-   * @param where The operations at which the writes can be seen, ascending. They give key and session.
-   * @param source If they are reads, the write that each saw. Without it, they are the writes themselves.
+   * @param where The operations at which the writes become visible, in ascending order. They determine each
+   * write's key and session. @param source If those operations are reads, the write that each saw. If it is
+   * omitted, the operations are the writes themselves.
    */
   constructor(layout: HistoryLayout, where: Int32Array, source?: Int32Array) {
     const keys = where.map((operation) => at(layout.key, operation));

@@ -10,7 +10,7 @@ export function acknowledgedWrites(layout: HistoryLayout): VisibleWrites {
   return new VisibleWrites(layout, layout.filter(isSeen));
 }
 
-/** The unknown writes, which are visible only where they were read. */
+/** Returns the writes with an unknown outcome, which become visible only at the reads that saw them. */
 export function unknownWrites(layout: HistoryLayout, source: Int32Array): VisibleWrites {
   const readAt = layout.filter((operation) => {
     const write = at(source, operation);
@@ -22,7 +22,7 @@ export function unknownWrites(layout: HistoryLayout, source: Int32Array): Visibl
 
 export type DeleteIndex = ReturnType<typeof deletesOf>;
 
-/** Returns the acknowledged deletes, and the unknown ones by key. */
+/** Returns the acknowledged deletes and, grouped by key, the deletes with an unknown outcome. */
 export function deletesOf(layout: HistoryLayout) {
   const ofKind = (kind: number) => layout.filter((operation) => at(layout.code, operation) === kind);
   return {

@@ -7,9 +7,9 @@ import { asPending, CounterExampleShrinker, stuckOperationOf, type Unsatisfiable
 export interface CounterExample<Input, Output> {
   /** A few operations that are not linearizable, in the order of their calls. */
   readonly operations: readonly TimedOperation<Input, Output>[];
-  /** The longest order that some of them fit in, first to last. */
+  /** The longest valid linearization of some of these operations, first to last. */
   readonly prefix: readonly TimedOperation<Input, Output>[];
-  /** The operation that would have to come next, but cannot. */
+  /** The operation that would have to be linearized next, but cannot be. */
   readonly stuck: TimedOperation<Input, Output>;
   /**
    * A readable explanation: the operations with one line per client, the order that fits, and the one that
@@ -18,7 +18,7 @@ export interface CounterExample<Input, Output> {
   readonly lines: readonly string[];
 }
 
-/** @param best The longest order that was found in a part that is not linearizable. */
+/** @param best The longest valid linearization that was found for a part that is not linearizable. */
 export function counterExample<State, Input, Output>(
   model: Model<State, Input, Output>,
   part: readonly TimedOperation<Input, Output>[],
@@ -62,8 +62,8 @@ function fits(names: readonly string[], state: string): string {
 }
 
 /**
- * Replays the longest order. An operation treated as pending may be placed where its real response would be
- * wrong.
+ * Replays the longest linearization. An operation that is treated as pending may be placed where its real
+ * response would be wrong.
  */
 function replay<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -8,10 +8,10 @@ interface Event {
 }
 
 /**
- * The calls and returns of the operations not yet placed, in time order: Wing and Gong's doubly linked list.
- * The calls before the first return are those that may come next; every other operation was called after one
- * that has returned, and must follow it. An entry is a number that grows with time. An operation without a
- * response has a time, but no entry in the list.
+ * The calls and returns of the operations not yet linearized, in time order: Wing and Gong's doubly linked
+ * list. Only the calls before the first return may be linearized next, because every later call began after
+ * another operation had returned. Entries are numbered in time order. An operation without a response has a
+ * time, but no entry in the list.
  */
 export class EntryList {
   readonly #next: Int32Array;
@@ -85,8 +85,9 @@ export class EntryList {
   }
 
   /**
-   * Encodes the set of operations in the list. The calls before the first return identify it, since all later
-   * calls are still in the list, so the text is short when few operations overlap.
+   * Encodes the set of operations in the list as a memoization key. The calls before the first return
+   * identify the set, since all later calls are still in the list, so the key is short when few operations
+   * overlap.
    */
   front(): string {
     let text = '';
@@ -110,7 +111,10 @@ export class EntryList {
   }
 }
 
-/** In order of time; at the same moment calls come before returns, so that the operations overlap. */
+/**
+ * Sorts the calls and returns by time. At equal times calls come first, so that the operations count as
+ * overlapping.
+ */
 function eventsOf(operations: readonly TimedOperation<unknown, unknown>[]): readonly Event[] {
   const events = operations.flatMap(({ callMs, answer }, operation): Event[] => {
     const call = { atMs: callMs, operation, isReturn: false };

@@ -12,7 +12,10 @@ export class PendingDependencies<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #operations: readonly TimedOperation<Input, Output>[];
   readonly #all: readonly number[];
-  /** The state that each group leads to. It is undefined unless every group overwrites. */
+  /**
+   * The state that each group of pending operations leads to. It is undefined unless every group overwrites
+   * the state.
+   */
   readonly #written: readonly State[] | undefined;
   /** For each operation queried so far, the groups that could explain it. */
   readonly #explaining = new Map<number, readonly number[]>();
@@ -38,7 +41,10 @@ export class PendingDependencies<State, Input, Output> {
     return this.#steps;
   }
 
-  /** Returns, in order, the groups whose next operation may be placed right before a waiting one. */
+  /**
+   * Returns, in order, the groups of pending operations whose next operation may be linearized right before
+   * one of the waiting operations.
+   */
   groupsFor(waiting: readonly number[]): readonly number[] {
     if (waiting.length === 0) return [];
     if (this.#written === undefined) return this.#all;

@@ -9,8 +9,8 @@ interface Group {
 }
 
 /**
- * The operations without a response. Equivalent ones form a group, in which only the earliest needs to be
- * tried: the remaining ones can still do whatever it could.
+ * The operations without a response. Equivalent ones form a group, of which only the earliest needs to be
+ * tried, because the later ones remain available for the same purpose.
  */
 export class PendingOperations<Input, Output> {
   readonly #groups: readonly Group[];

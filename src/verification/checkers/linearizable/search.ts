@@ -105,7 +105,8 @@ export class LinearizationSearch<State, Input, Output> {
     const { input, answer } = this.#at(operation);
     const effect = this.#effectOf(operation);
     const isRedundant = effect === 'overwrites' && (this.#moves.at(-1)?.group ?? none) !== none;
-    // An operation that only observes would have been placed already.
+    // Skip redundant operations and read-only ones. A read-only operation that fits would already have been
+    // placed.
     if (effect === 'observes' || isRedundant) return false;
 
     this.#steps++;
@@ -141,7 +142,10 @@ export class LinearizationSearch<State, Input, Output> {
     return waiting;
   }
 
-  /** Places all observing operations that fit. Each one's return makes later calls eligible. */
+  /**
+   * Places all read-only operations that are valid in the current state. Removing each one's return makes
+   * later calls eligible.
+   */
   #settle(): void {
     let entry = this.#list.first;
     for (; this.#list.isCall(entry); entry = this.#list.after(entry)) {

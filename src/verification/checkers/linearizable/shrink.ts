@@ -4,7 +4,10 @@ import type { Model } from './model.ts';
 import type { TimedOperation } from './operation.ts';
 import { LinearizationSearch } from './search.ts';
 
-/** Operations that fit no order, whatever the outcome of the part's other operations. */
+/**
+ * A subset of operations that cannot be linearized, whatever the outcomes of the other operations in its part
+ * of the history.
+ */
 export interface UnsatisfiableCore<Input, Output> {
   readonly kept: ReadonlySet<TimedOperation<Input, Output>>;
   /** The longest valid order of the kept operations, including the pending operations that it needs. */
@@ -23,7 +26,7 @@ export class CounterExampleShrinker<State, Input, Output> {
   #core: UnsatisfiableCore<Input, Output>;
   #stepsLeft: number = limits.shrinkStepsMax;
 
-  /** @param best The longest order that the search of the part found. */
+  /** @param best The longest valid linearization that the search found for this part of the history. */
   constructor(
     model: Model<State, Input, Output>,
     part: readonly TimedOperation<Input, Output>[],
@@ -72,9 +75,12 @@ export class CounterExampleShrinker<State, Input, Output> {
     }
   }
 
-  /** Whether these operations fit no order when the others are pending. If so, they become the core. */
+  /**
+   * Whether these operations cannot be linearized when all others are treated as pending. If so, they become
+   * the new core.
+   */
   #isWrong(operations: readonly TimedOperation<Input, Output>[]): boolean {
-    // Setting up a search takes time in proportion to the whole part, so that is charged too.
+    // Charge for setting up the search too, which takes time in proportion to the size of the whole part.
     this.#stepsLeft -= this.#part.length;
 
     const kept = new Set(operations);
@@ -115,7 +121,7 @@ export function stuckOperationOf<Input, Output>({
     .reduce((first, other) => (returnOf(other) < returnOf(first) ? other : first));
 }
 
-/** Returns the operation with an unknown outcome. */
+/** Returns a copy of the operation without its response, so that its outcome is unknown. */
 export function asPending<Input, Output>(operation: TimedOperation<Input, Output>): typeof operation {
   const { client, callMs, input } = operation;
   return { client, callMs, input };

@@ -3,8 +3,8 @@ import { type TimedOperation, validateOperations } from '../linearizable/operati
 import { limits } from './limits.ts';
 
 /**
- * An append and the number that it got. `failed` promises that it never appears. Without a response it may
- * appear once, or not at all.
+ * An append and the number that it was assigned. `failed` guarantees that the entry never appears. An append
+ * without a response may appear once, or not at all.
  */
 export type Append = TimedOperation<string, number | 'failed'>;
 

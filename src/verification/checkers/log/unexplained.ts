@@ -76,8 +76,8 @@ function because(appends: readonly Append[], number: number, content: string): L
 }
 
 /**
- * An append that was reported as failed is the strongest evidence, and one that got another number the
- * weakest.
+ * Ranks an append as evidence for the report: one that was reported as failed is the strongest, and one that
+ * got another number the weakest.
  */
 function rankOf({ answer }: Append): number {
   if (answer === undefined) return 1;

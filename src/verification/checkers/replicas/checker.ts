@@ -22,7 +22,7 @@ export interface Version extends Dot {
 
 export interface AppliedRecord extends Dot {
   readonly dependencies: readonly Dot[];
-  /** The record's whole content. Two records with the same dot must not differ in it. */
+  /** The record's whole content. Two records with the same dot must have the same content. */
   readonly content: string;
 }
 

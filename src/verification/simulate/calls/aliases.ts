@@ -3,7 +3,10 @@ import { leavesOf, mapLeaves } from './values.ts';
 
 const textLengthMin = 4;
 const numberMin = 1_000;
-/** An id of at least this length is also replaced inside longer texts, such as a path or a header. */
+/**
+ * An id of at least this length is also replaced where it occurs inside a longer string, such as a path or a
+ * header.
+ */
 const embeddedLengthMin = 8;
 
 const isDistinctive = (value: unknown): boolean =>

@@ -44,7 +44,9 @@ export interface CallableOperation {
   readonly isIdempotent?: boolean | undefined;
   /** Whether this is a pseudo-operation that moves the clock, so that delayed work becomes due. */
   readonly isTimer?: boolean | undefined;
-  /** Whether such a pseudo-operation moves the wall clocks, which only a fresh start can undo. */
+  /**
+   * Whether this pseudo-operation moves the wall clocks, which only a restart of the whole system can undo.
+   */
   readonly movesClock?: boolean | undefined;
   /** Whether this is a workload's action other than a call. No faults are injected into it. */
   readonly isPreparation?: boolean | undefined;
@@ -74,9 +76,15 @@ export interface Call {
   readonly input: unknown;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly caller?: Caller | undefined;
-  /** Whether the call tries an unusual input. Such a call is never raced with another. */
+  /**
+   * Whether the call tests an unusual input, such as a boundary value. Such a call is never raced with
+   * another.
+   */
   readonly isProbe?: boolean | undefined;
-  /** Whether the call is another one of its step with the roles exchanged. */
+  /**
+   * Whether the call is a copy of another call of the same step with the roles swapped, such as sender and
+   * recipient.
+   */
   readonly isMirror?: boolean | undefined;
 }
 
@@ -85,14 +93,14 @@ export interface Step {
   readonly call: Call;
   readonly reply: Reply;
   /**
-   * The rows that the call wrote, the bodies of its `outside` requests, the `secrets` in those and in mails,
-   * and the responses that outside APIs `issued`.
+   * The rows that the call wrote, plus pseudo-tables: `outside` for the bodies of its outside requests,
+   * `secrets` for the secrets in those and in mails, and `issued` for the responses of outside APIs.
    */
   readonly written: Tables;
 }
 
 export interface Situation {
-  /** Counts the times that the explorer has started again from the initial state. */
+  /** How many times the explorer has restarted from the initial state. */
   readonly walk: number;
   readonly history: readonly Step[];
   readonly tables: Tables;
@@ -116,7 +124,10 @@ export interface CallSource {
   readonly toleratesServerErrors?: boolean | undefined;
   /** Hides recorded credentials in a text of a report. */
   readonly redact?: ((text: string) => string) | undefined;
-  /** Returns the calls to try in this state. An empty list ends the walk. Runs outside the simulation. */
+  /**
+   * Returns the calls to try in this state. An empty list ends the walk (the current sequence of calls). Runs
+   * outside the simulation.
+   */
   propose(situation: Situation): Promise<Call[]>;
 }
 

@@ -113,7 +113,7 @@ function gatewayUserOf({ name, token = '' }: Caller): CallOptions['user'] {
 
 /** A client without retries, circuit breakers or any other state that would outlast a trial. */
 function directClient(api: Api, options: CallOptions, { run, address }: Destination): object {
-  // Only the gateway can turn a token into a user.
+  // A call with a token may need the gateway, because only the gateway can turn a token into a user.
   const hasToken = Object.keys(options.headers ?? {}).some((name) => /^authorization$/i.test(name));
   const needsGateway =
     hasToken &&

@@ -7,7 +7,10 @@ import {
   jsonSchemaOf,
 } from '../../../application/api/schemas/index.ts';
 
-/** Calls are JSON, so a text stands for each file of a form. Returns a function that makes the files. */
+/**
+ * Calls are JSON, so each file of a form is represented by a string. Returns a function that turns those
+ * strings into files.
+ */
 export function fileMaker({ form, input }: Operation): (value: unknown) => unknown {
   const root = (form && input && jsonSchemaOf(input, 'input')) || {};
   const fileFields = [...fieldsOf(root, root)].filter(([, { schema }]) => isFile(schema, root));

@@ -2,7 +2,7 @@ import { parseSetCookie } from 'cookie';
 import type { Reply } from './call.ts';
 import { parseIfJson } from './values.ts';
 
-/** The cookies that `Set-Cookie` headers give a value. */
+/** Returns the cookies to which the `Set-Cookie` headers assign a value. */
 export function cookiesOf(headers: readonly string[]): Reply['cookies'] {
   const cookies = headers.map((header) => parseSetCookie(header)).filter(({ value }) => value);
   if (cookies.length === 0) return undefined;

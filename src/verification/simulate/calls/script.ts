@@ -2,7 +2,7 @@ import type { Tables } from '../tables/store.ts';
 import { Aliases } from './aliases.ts';
 import type { Call, CallSource, Reply } from './call.ts';
 
-/** How many earlier and later calls of a script are tried at the same time as its next one. */
+/** How many earlier and later calls of a script are raced against its next call. */
 const neighbours = 3;
 
 export interface RecordedCall {
@@ -39,7 +39,10 @@ export function scriptOf(recorded: readonly RecordedCall[], context: RecordedCon
   };
 }
 
-/** Keeps the secrets that a workload may read from a table, in place of the mail that would carry them. */
+/**
+ * Keeps only the columns with tokens, secrets and one-time passwords, which a workload may read from a table
+ * instead of from a mail.
+ */
 function generatedValues(tables: Tables): Tables {
   const keep = (row: object): Record<string, unknown> =>
     Object.fromEntries(Object.entries(row).filter(([column]) => /token|secret|otp/i.test(column)));

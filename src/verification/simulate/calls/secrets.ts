@@ -3,7 +3,7 @@ import { leavesOf } from './values.ts';
 
 const secretsMax = 6;
 
-/** A parameter of a link, a long word with a digit, or a number of six to eight digits. */
+/** Matches likely secrets: a URL parameter, a long word with a digit, or a number of six to eight digits. */
 const secret =
   /[?&](?<name>\w+)=(?<value>[\w.~-]{5,}[\w-])|(?<token>\b(?=[\w-]*\d)[\w-]{16,})|\b(?<code>\d{6,8})\b/g;
 

@@ -127,7 +127,8 @@ export class WorkloadRecorder {
     const call = request.bytes().then((bytes) => {
       const text = Buffer.from(bytes).toString();
       const parsed = parseIfJson(text);
-      // A signature may cover the exact bytes.
+      // Use the parsed JSON only if it serializes to the same text, because a signature may cover the exact
+      // bytes.
       const data = JSON.stringify(parsed) === text ? parsed : text;
       const body = Buffer.from(text).equals(bytes) ? data || undefined : bytes;
       return {

@@ -6,11 +6,11 @@ import { type Circumstances, circumstancesOf } from './circumstances.ts';
 import { limits } from './limits.ts';
 import { hasEffect, type Observation, type PassedPoint } from './observation.ts';
 
-/** A call that has run alone in the current state. */
+/** A call that has been run on its own, without faults, in the current state. */
 export interface Candidate extends Circumstances {
   readonly call: Call;
   readonly alone: Observation;
-  /** Equal for calls that take the same path through the same operation. */
+  /** A signature that is equal for calls that take the same path through the same operation. */
   readonly behaviour: string;
   readonly isWriter: boolean;
 }
@@ -31,7 +31,7 @@ export function candidateOf(call: Call, alone: Observation): Candidate {
 
 export const movesClock = ({ operation }: Call): boolean => operation.movesClock === true;
 
-/** The application's tables and hosts at these points. */
+/** Returns the application's tables and outside hosts that these fault points touch. */
 export const tablesAt = (points: readonly PassedPoint[]): Set<string> =>
   new Set(points.flatMap(({ tables }) => tables.filter((table) => !isPlatformTable(table))));
 
@@ -59,8 +59,9 @@ export function interleavingPointsOf({ points }: Observation): PassedPoint[] {
 }
 
 /**
- * Whether the second call can disturb the first at one of its interleaving points: by then the first has
- * written, or has read what the second writes. At any other point, the second might as well have come first.
+ * Whether the second call can interfere with the first at one of its interleaving points. That requires that
+ * the first has written by then, or has read what the second writes. Interleaving at any other point is
+ * equivalent to running the second call first.
  */
 export function isExposed({ alone }: Candidate, second: Candidate): boolean {
   const written = tablesAt(second.alone.points.filter(({ kind }) => kind !== 'read'));
@@ -92,8 +93,8 @@ export function consumerStartsOf({ points }: Observation): PassedPoint[] {
 const exchangesToken = /\/(token|access_token|refresh)(\?|$)/i;
 
 /**
- * Whether a point is between a provider's issue of a token and the commit that stores it. The provider has
- * revoked the old token by then, so no application could recover from a fault there.
+ * Whether a fault point lies between a provider's issuing of a new token and the commit that stores it. The
+ * provider has revoked the old token by then, so no application could recover from a fault there.
  */
 function losesToken({ outside }: Observation, points: readonly PassedPoint[], index: number): boolean {
   const last = points.slice(0, index + 1).findLast(({ phase }) => phase === 'after');

@@ -13,7 +13,10 @@ export interface Circumstances {
   readonly amounts: string;
 }
 
-/** Generated texts and ids have digits, and the texts at the bounds of a schema consist of `x`. */
+/**
+ * Matches label-like values, such as `paid`. It excludes generated strings and ids, which have digits, and
+ * boundary-length strings, which consist of `x`.
+ */
 const label = /^(?!x+$)[a-z][a-z_.-]{1,23}$/i;
 const idField = /(^|_)id$|Id$/;
 

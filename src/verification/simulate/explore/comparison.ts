@@ -5,11 +5,14 @@ import type { Tables } from '../tables/store.ts';
 import { type Observation, oldValueKey, subtract } from './observation.ts';
 
 export interface Leniency {
-  /** Leaves out counters of attempts and versions, which an interrupted or refused attempt may advance. */
+  /** Ignores attempt counters and version columns, which an interrupted or refused attempt may increment. */
   readonly ignoresCounters?: boolean | undefined;
 }
 
-/** A row that was added (`+`) or removed (`-`), or an outside request (`>`), without its arbitrary values. */
+/**
+ * A row that was added (`+`) or removed (`-`), or an outside request (`>`), without the values that vary
+ * between runs.
+ */
 export interface Change {
   readonly sign: '+' | '-' | '>';
   readonly table: string;
@@ -28,9 +31,12 @@ export const anyValue = '*';
  * values.
  */
 export class Comparison {
-  /** New values in these columns are arbitrary. Values that were there before still identify rows. */
+  /**
+   * The columns whose new values are generated, and so not compared. Values from before the trial still
+   * identify rows.
+   */
   readonly #generated = new Set<string>();
-  /** All values in these columns are arbitrary. */
+  /** The columns whose values are all random, and so never compared. */
   readonly #random = new Set<string>();
   readonly #ignored: string[];
   #instances: readonly string[] = [];
@@ -86,8 +92,8 @@ export class Comparison {
   }
 
   /**
-   * Learns from two runs of the same calls which columns are arbitrary. `isEligible` limits that to some
-   * values. Returns false if the runs differ in more than values.
+   * Learns from two runs of the same calls which columns vary between runs. `isEligible` restricts that to
+   * some values. Returns false if the runs differ in more than their values.
    */
   learn(
     calls: readonly Call[],
@@ -143,7 +149,7 @@ export class Comparison {
     const timeMs = timeOf(value);
     if (timeMs !== undefined) return hasSkippedTime ? '<now>' : describeTime(timeMs - epochMs);
     if (typeof value === 'string' && this.#instances.some((name) => value.includes(name))) return anyValue;
-    // A sum of fractions depends on the order of its terms.
+    // A floating-point sum can vary with the order of its terms.
     const isFraction = typeof value === 'number' && !Number.isInteger(value);
     return jsonOf(isFraction ? Number(value.toPrecision(12)) : value);
   }
@@ -159,7 +165,7 @@ export const differenceOf = (one: readonly Change[], other: readonly Change[]): 
   ...subtract(other, one, lineOf),
 ];
 
-/** The outcomes, and by how many rows each table has grown. */
+/** Summarizes a trial as the outcomes of its calls and the number of rows by which each table grew. */
 export function shapeOf({ replies, added, removed, outside }: Observation): string {
   const growth = Object.keys({ ...added, ...removed })
     .map((table) => [table, (added[table]?.length ?? 0) - (removed[table]?.length ?? 0)])
@@ -178,9 +184,13 @@ export function timeOf(value: unknown): number | undefined {
   return [value, 1_000 * value].find((ms) => Math.abs(ms - virtualEpochMs) < 10 * 365 * 24 * hourMs);
 }
 
-/** Keeps the day, so that a subscription that was extended once differs from one extended twice. */
+/**
+ * Describes a time only to the day, which is enough to tell a subscription extended once from one extended
+ * twice.
+ */
 function describeTime(aheadMs: number): string {
-  // Days are counted from an odd hour, so that a trial's own duration rarely moves a time into another day.
+  // The offset keeps day boundaries away from round durations, so that the time a trial takes rarely moves a
+  // timestamp into another day.
   const days = Math.floor((aheadMs + 10.3 * hourMs) / (24 * hourMs));
   return days <= 0 ? '<now>' : `<in ${days} d>`;
 }

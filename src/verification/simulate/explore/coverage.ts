@@ -12,17 +12,17 @@ export class Coverage {
   readonly points = new Set<string>();
   /** The operations whose result depends on an instance's memory, so that each trial needs a fresh start. */
   readonly usesMemory = new Set<string>();
-  /** The operations that read less when they are called again. */
+  /** The operations that appear to use a cache, because they read less when they are called again. */
   readonly cachedReads = new Set<string>();
   /** The cached reads that some write was seen to invalidate. */
   readonly invalidatedReads = new Set<string>();
-  /** The operations whose outdated result was current again after a minute. */
+  /** The operations whose stale result was fresh again after a minute. */
   readonly expiringReads = new Set<string>();
-  /** The behaviours that differ between undisturbed runs, each with its operation. */
+  /** The call signatures whose results differ even between runs without faults, each with its operation. */
   readonly unrepeatable = new Map<string, string>();
   /** How often each operation has wasted time, by leaving work unfinished or by only waiting. */
   readonly slowCounts = new Map<string, number>();
-  /** Counts the new behaviours. */
+  /** The number of distinct behaviours discovered so far. */
   discoveries = 0;
   readonly #visits = new Map<string, number>();
   readonly #tables = new Map<string, Set<string>>();
@@ -35,7 +35,7 @@ export class Coverage {
     return visits <= timesMax;
   }
 
-  /** Counts a use of `key` in each of the cases, and returns whether it is the first in any of them. */
+  /** Counts a use of `key` for each of the cases, and returns whether it is the first use for any of them. */
   isAnyDue(key: string, cases: readonly string[]): boolean {
     return cases.filter((each) => this.isDue(`${key} in ${each}`, 1)).length > 0;
   }

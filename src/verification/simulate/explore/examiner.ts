@@ -50,7 +50,7 @@ const selfReport = /health|metrics|stats|uptime|version|ping/i;
 
 /** How two calls affect each other when they run one at a time. */
 interface Interaction {
-  /** Equal for pairs that behave alike. */
+  /** A deduplication key, equal for pairs of calls that behave alike. */
   readonly key: string;
   readonly commutes: boolean;
 }
@@ -84,7 +84,8 @@ export class Examiner {
     const first = candidateOf(call, await this.#stateFor(call).serial(call));
     coverage.noteCall(first);
     if (first.alone.replies.some(isUnknown) || first.alone.unfinished.length > 0) {
-      // A schedule may need longer than a trial lasts to catch up with the days until a deadline.
+      // Skip the check for a call that passes a deadline, because a schedule may need longer than a trial to
+      // catch up with the skipped days.
       if (!passesDeadline(call)) await this.#run(succeeds(call), call);
       return undefined;
     }
@@ -134,7 +135,10 @@ export class Examiner {
     return this.#parts.faults.includes(fault);
   }
 
-  /** Learns which of a call's values are arbitrary, and whether it depends on an instance's memory. */
+  /**
+   * Learns which of a call's values vary between runs, and whether the call depends on an instance's
+   * in-memory state.
+   */
   async #study({ call, alone, behaviour }: Candidate): Promise<void> {
     const coverage = this.#coverage;
     const { name, method, isTimer } = call.operation;
@@ -151,7 +155,8 @@ export class Examiner {
       if (await this.#fresh.repeat([call])) coverage.usesMemory.add(name);
       else return void coverage.unrepeatable.set(behaviour, name);
     }
-    // Before any write, instances can differ only in information about themselves, which is no bug.
+    // If instances respond differently before any write, the response describes the instance itself, which is
+    // not a bug.
     const isAboutInstance =
       alone.points.length === 0 && (state.history.length === 0 || selfReport.test(name));
     if (!isTimer && !isAboutInstance) await this.#run(instancesAgree(call), call);
@@ -159,7 +164,8 @@ export class Examiner {
 
   async #stall({ call, alone }: Candidate): Promise<void> {
     const gaps = this.#allows('pause') ? interleavingPointsOf(alone) : [];
-    // A slow outside API may run into the application's own timeout.
+    // Outside requests are not stalled, because a slow outside API may legitimately trigger the application's
+    // own timeout.
     for (const point of gaps.filter(({ kind }) => kind !== 'request')) {
       this.#coverage.notePoint(call, point);
       if (await this.#run(survivesStall(call, point), call)) return;
@@ -221,7 +227,8 @@ export class Examiner {
       return;
     }
 
-    // An entry that had not been cached, such as a refusal, needed no invalidation.
+    // Count this as an invalidation only if the earlier reads succeeded. An error response was never cached,
+    // so it needed none.
     if (around.replies.slice(0, 2).every(isSuccess)) invalidatedReads.add(name);
     const point = (await fresh.serial(read)).points.findLast(({ kind }) => kind === 'read');
     if (point) await findings.run(cacheFollows(read, change, point), fresh);
@@ -275,7 +282,8 @@ export class Examiner {
     const isPromising = second.isWriter && isExposed(first, second);
     const samples = isPromising && !isCostly ? limits.pairSamples : 1;
 
-    // A race may show only in one state of a row, or when one more call would exhaust a quota.
+    // Distinguish pairs by their circumstances too, because a race may show only in one state of a row, or
+    // when one more call would exhaust a quota.
     const labels = [...first.labels, ...second.labels.map((label) => `other ${label}`), this.#era];
     const amounts = isCostly ? '' : `${first.amounts} ${second.amounts}`;
     const isUnusual =
@@ -309,13 +317,13 @@ export class Examiner {
     return isDue || isDueForLabel ? { key, commutes } : undefined;
   }
 
-  /** The deadlines that have passed. Rows do not show that, although handlers branch on it. */
+  /** A key for the deadlines that have passed. Handlers branch on them, but the rows do not show them. */
   get #era(): string {
     const passed = this.#restored.history.filter(({ call }) => passesDeadline(call));
     return `after ${passed.map(({ call }) => call.operation.name)}`;
   }
 
-  /** Lets a call overlap the work that takes up the rows of such calls later. */
+  /** Races a call with the batch that later processes the rows that such calls write. */
   async #overlapBatch(writer: Candidate, batch: Candidate, scheduleCount: number): Promise<void> {
     for (const { key, point, check } of overlapsBatch(writer, batch, scheduleCount)) {
       if (!this.#coverage.isDue(`batch ${writer.behaviour} ${key}`, 1)) continue;
@@ -335,7 +343,8 @@ export class Examiner {
     const mayStall = this.#allows('pause');
     coverage.notePair(held, other);
 
-    // Two calls in one process may also share a variable.
+    // Two calls of one operation are also raced on the same instance, because they may share an in-memory
+    // variable.
     const isSameOperation = held.operation.name === other.operation.name;
     const sharesInstance = isSameOperation && held !== other && coverage.isDue(`shared ${key}`, 1);
 

@@ -170,7 +170,9 @@ export class Explorer {
     return this.#options.source.operations.filter(({ method }) => method !== 'GET').length;
   }
 
-  /** Walks from the initial state, or from a branch that the walk of this index has passed. */
+  /**
+   * Runs one walk, either from the initial state or from a branch that the walk with this index did not take.
+   */
   async #walk(index: number, branch?: Branch): Promise<void> {
     const depth = Math.min(limits.depthBase + this.#writerCount, limits.depthMax);
     const userCount = limits.usersOfWalks[index % limits.usersOfWalks.length] ?? 1;
@@ -250,7 +252,7 @@ export class Explorer {
         this.#fatal.has(name) || (coverage.slowCounts.get(name) ?? 0) >= limits.slowCallsMax;
       if (isPreparation || isHopeless || this.#isOver()) continue;
 
-      // Clocks cannot go back, so moving them costs a fresh start.
+      // Clocks cannot be moved back, so a call that moves them requires a restart of the system.
       if (movesClock(call)) {
         const isCovered = candidates.some((each) => each.call.operation.isTimer && each.isWriter);
         const timesMax = isCovered || passesDeadline(call) ? 1 : 3;
@@ -275,7 +277,7 @@ export class Explorer {
     return !isAffected && history.length % limits.unaffectedCallPeriod !== 0;
   }
 
-  /** An uncaught exception in a service ends its system, and so the walk. */
+  /** Records an uncaught exception in a service, which stops the simulated system and so ends the walk. */
   async #noteException(error: unknown, history: readonly Step[]): Promise<void> {
     const { run } = this.#sessions;
     const isFromService = await this.#sessions.close().then(
@@ -310,7 +312,7 @@ function checkIgnored(
     ...tables.flatMap((table) => [table, table.replace(/^[^.]*\./, '')]),
     ...origins.flatMap((origin) => [origin, new URL(origin).host]),
   ];
-  // A table of Redis appears only with its first key.
+  // Redis entries are not validated, because a Redis table exists only once it has a key.
   const unknown = ignored
     .filter((entry) => !entry.startsWith('redis.'))
     .find((entry) => !names.includes(entry) && !names.includes(entry.replace(/\.[^.]*$/, '')));

@@ -11,7 +11,7 @@ export class Findings {
   readonly confirmed = new Map<string, Evidence>();
   /** How often each unconfirmed violation has been investigated. */
   readonly #investigations = new Map<string, number>();
-  /** The violations that repeated with restored tables, but not after a fresh start. */
+  /** The violations that were reproducible with restored tables, but not after a restart of the system. */
   readonly #doubts = new Set<string>();
 
   get unconfirmed(): string[] {
@@ -50,7 +50,8 @@ export class Findings {
     if (studied === undefined) return;
     this.#doubts.add(id);
 
-    // Shrinking tries many histories, so one of them may fail by chance. Two more starts rule that out.
+    // Shrinking tries many histories, so one of them may fail by chance. Two more fresh starts confirm that
+    // the failure is reproducible.
     for (const history of new Set([await shrink(studied, repeat), state.history])) {
       if (!(await repeat(state.with({ ...studied.mode, isFresh: true }, history)))) continue;
       const careful = state.with({ isFresh: true, isCareful: true }, history);
@@ -74,7 +75,7 @@ async function study(
 ): Promise<State | undefined> {
   if (allowed.length === 0) return state;
 
-  // Restoring tables does not reset memory, so trials may repeat only from a fresh start.
+  // Restoring tables does not reset in-memory state, so some trials are reproducible only after a restart.
   const needsFresh = state.mode.isFresh || check === 'instances';
   for (const isFresh of needsFresh ? [true] : [false, true]) {
     const studied = state.with({ isFresh, isHasty: check !== 'residue' });

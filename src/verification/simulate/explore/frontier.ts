@@ -1,9 +1,9 @@
 import type { Step } from '../calls/call.ts';
 import type { Candidate } from './candidate.ts';
 
-/** A call that no walk has taken, with the calls that make it possible. */
+/** A call that no walk has taken yet, with the calls that lead up to it. */
 export interface Branch {
-  /** The index of the walk that passed it. */
+  /** The index of the walk that found this call but did not take it. */
   readonly walk: number;
   readonly history: readonly Step[];
   readonly candidate: Candidate;
@@ -15,19 +15,20 @@ const featuresOf = ({ behaviour, labels }: Candidate): string[] => [
 ];
 
 /**
- * Remembers the new kinds of steps that walks have passed by, so that later walks begin with them, as a
- * coverage-guided fuzzer does. A deep state then needs luck for one step at a time, not for all at once.
+ * Remembers the new kinds of step that walks found but did not take, so that later walks start from them, as
+ * in a coverage-guided fuzzer. A deep state can then be reached one random step at a time, instead of by one
+ * lucky sequence.
  */
 export class Frontier {
   readonly #taken = new Set<string>();
   readonly #branches = new Map<string, Branch>();
 
-  /** Whether no step so far had the call's behaviour together with each of its labels. */
+  /** Whether the call has a combination of behaviour and label that no step so far has had. */
   isNew(candidate: Candidate): boolean {
     return featuresOf(candidate).some((feature) => !this.#taken.has(feature));
   }
 
-  /** Keeps the shortest way to each new feature. */
+  /** Records a branch, keeping the shortest call sequence to each new feature. */
   offer(branch: Branch): void {
     for (const feature of featuresOf(branch.candidate)) {
       const knownLength = this.#branches.get(feature)?.history.length ?? Infinity;

@@ -15,22 +15,25 @@ export const limits = {
   idleWalksMin: 3,
   idleWalksMax: 6,
   /**
-   * A small service gets more such walks, until it has had this many trials, because each walk races few
-   * pairs.
+   * A small service gets further walks until it has had this many trials, because each walk races only a few
+   * pairs of calls.
    */
   trialsMin: 500,
   idleWalksOfSmallService: 15,
   /** After a failure, no further walk begins once there have been this many trials for each operation. */
   trialsPerOperationIfFailed: 70,
-  /** The calls of a walk: this many, and one more for each operation that may write. */
+  /** The number of calls in a walk is this, plus one for each operation that may write. */
   depthBase: 6,
   depthMax: 30,
   /** The number of users who sign up and sign in at the start of a walk. Walks cycle through this list. */
   usersOfWalks: [3, 2, 6, 1],
   fewUsersMax: 3,
-  /** The steps of a new kind that a walk may take on top of those. */
+  /** The maximum extra steps that a walk may take beyond its depth, if each is of a new kind. */
   newStepsMax: 12,
-  /** The calls of a walk that begins at a branch, and how many such walks follow each ordinary one. */
+  /**
+   * The number of calls in a walk that starts from an untaken branch, and how many such walks follow each
+   * ordinary one.
+   */
   branchDepth: 2,
   branchesPerWalk: 8,
   /** How many steps at the start of a walk may fail to find a sign-up or sign-in call. */
@@ -47,16 +50,21 @@ export const limits = {
   rowsPerReadMax: 8,
   /** How many pairs of calls of the same kind are run in both orders, to see if they behave differently. */
   pairSamples: 4,
-  /** How many more are run if one call can disturb the other, each in other circumstances. */
+  /**
+   * How many more pairs are run, each in different circumstances, if one call can interfere with the other.
+   */
   circumstanceSamples: 60,
   /** A read or a sign-in whose tables the last step has not changed is tried at one step in this many. */
   unaffectedCallPeriod: 4,
   pointsPerCallMax: 40,
-  /** How often undisturbed trials are repeated before a difference from them counts. */
+  /** How often trials without faults are repeated before a difference from them counts as a violation. */
   studyRuns: 8,
   /** How often one unconfirmed violation is investigated. */
   investigationsMax: 6,
-  /** An operation is no longer called when it has left work unfinished, or only waited, this often. */
+  /**
+   * An operation is no longer called once it has left work unfinished, or done nothing but wait, this many
+   * times.
+   */
   slowCallsMax: 3,
   slowCallMs: 4_000,
   shrinkRunsMax: 30,
@@ -73,17 +81,23 @@ export const limits = {
   carefulQuietMs: 2_500,
   settleMsMax: 60_000,
   callMsMax: 40_000,
-  /** How long a held call waits for the other one, which may need a lock that the held one has. */
+  /**
+   * How long a paused call waits for the concurrent one, which may be blocked on a lock that the paused call
+   * holds.
+   */
   blockedMs: 400,
-  /** Longer than workers take to poll, and shorter than a transaction may idle. */
+  /**
+   * The duration of a stall: longer than the workers' poll interval, and shorter than a transaction's idle
+   * timeout.
+   */
   stallMs: 1_200,
   /** Lets a response that was already sent leave the process before it crashes. */
   crashDelayMs: 10,
   leaseStallMs: 9_000,
-  /** How long before a schedule is due a call begins that is to overlap it, or to end before it. */
+  /** How long before a schedule is due a call starts, if it should overlap the schedule or end before it. */
   overlapLeadMs: 300,
   serialLeadMs: 20_000,
-  /** A deadline that is further ahead is not passed. */
+  /** The explorer does not advance the clock to a deadline that is further ahead than this. */
   deadlineMsMax: 400 * 24 * 3_600_000,
   clockErrorMs: 5_000,
   /** The successive waits that let leases and caches expire, and cleanup jobs run. */

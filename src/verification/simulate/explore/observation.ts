@@ -6,7 +6,7 @@ import type { FaultPoint } from '../points.ts';
 import type { Row, Tables } from '../tables/store.ts';
 import type { StoryEvent } from '../world.ts';
 
-/** A point that a trial passed. Its label and visit find it again in another trial. */
+/** A fault point that a trial passed. Its label and visit count identify the same point in another trial. */
 export interface PassedPoint extends FaultPoint {
   readonly label: string;
   readonly visit: number;
@@ -18,7 +18,7 @@ export interface OutsideEffect {
   readonly host: string;
   readonly request: string;
   readonly body: unknown;
-  /** What lets the API recognize a repeat. */
+  /** The idempotency key, by which the API recognizes a repeated request. */
   readonly key: string | undefined;
   readonly response: unknown;
 }
@@ -28,16 +28,19 @@ export interface Observation {
   /** In the order in which the calls were sent. */
   readonly replies: readonly Reply[];
   readonly points: readonly PassedPoint[];
-  /** The point that was disturbed, if the trial reached it. */
+  /** The fault point at which the fault was injected, if the trial reached it. */
   readonly struck: PassedPoint | undefined;
-  /** A changed row is in both. */
+  /** The rows that the trial added and removed. An updated row appears in both. */
   readonly added: Tables;
   readonly removed: Tables;
   readonly outside: readonly OutsideEffect[];
   /** The values in the tables before the trial: texts as they are, and others as `<column>=<value>`. */
   readonly oldValues: ReadonlySet<string>;
   readonly unfinished: readonly string[];
-  /** The work that is due much later. A job is named once for each time that it was enqueued. */
+  /**
+   * The names of the background work that is due much later. A job appears once for each time that it was
+   * enqueued.
+   */
   readonly timers: readonly string[];
   readonly durationMs: number;
   /** The wall time at which the run began, plus the time that its history has skipped. */

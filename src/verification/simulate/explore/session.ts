@@ -22,7 +22,10 @@ export class Session {
   readonly run: Run;
   readonly aliases = new Aliases();
   readonly history: Step[] = [];
-  /** Whether no trial has run yet, so that the services' memory is also as the history of calls left it. */
+  /**
+   * Whether no trial has run yet, so that the services' in-memory state is still the one that the history of
+   * calls produced.
+   */
   isPristine = true;
   readonly #timing: Timing;
   #tables: Tables = {};
@@ -53,7 +56,7 @@ export class Session {
     return recorded ?? actual;
   }
 
-  /** Makes a call part of the history. `recorded` is its result in an earlier session. */
+  /** Runs a call and appends it to the history. `recorded` is its result in an earlier session. */
   async advance(call: Call, recorded?: Step): Promise<Step> {
     const { mails } = this.run.simulated;
     const mailCount = mails().length;

@@ -10,9 +10,9 @@ import { Timing } from './timing.ts';
 export interface TrialMode {
   /** Starts the system anew and replays the history, which resets memory and pending events too. */
   readonly isFresh?: boolean | undefined;
-  /** Waits for deferred writes, and finds the source line of each point. */
+  /** Makes trials wait for deferred writes, and record the source line of each fault point. */
   readonly isCareful?: boolean | undefined;
-  /** Checks do not wait for leases, caches and sweepers. */
+  /** Makes checks skip the waits for lease expiry, cache expiry and cleanup jobs. */
   readonly isHasty?: boolean | undefined;
 }
 

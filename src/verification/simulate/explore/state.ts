@@ -7,7 +7,7 @@ import type { TrialScript } from './session.ts';
 import type { Sessions, TrialMode } from './sessions.ts';
 import type { Trial } from './trial.ts';
 
-/** A call on the first instance, a call on the instance of a number, or a wait in milliseconds. */
+/** A call on the first instance, a call with the index of its instance, or a wait in milliseconds. */
 export type SerialAction = Call | readonly [call: Call, instance: number] | number;
 
 const placed = (action: Exclude<SerialAction, number>): readonly [Call, number] =>
@@ -38,7 +38,7 @@ export class State {
     return this.#sessions.longTrials;
   }
 
-  /** Returns a state that remembers no trials. */
+  /** Returns a copy of this state with the given mode and history, and no cached trial results. */
   with(mode: TrialMode, history: readonly Step[] = this.history): State {
     return new State(this.#sessions, this.comparison, history, mode);
   }
@@ -69,7 +69,10 @@ export class State {
     return observation;
   }
 
-  /** Runs calls again, later and with other ids, and learns what differs. Resolves to whether they repeat. */
+  /**
+   * Runs calls again, at a later time and with other ids, to learn which values vary. Resolves to whether the
+   * result is repeatable.
+   */
   async repeat(actions: readonly SerialAction[], round = 0): Promise<boolean> {
     const first = await this.serial(...actions);
     const again = await this.observe(async (trial) => {

@@ -8,7 +8,10 @@ import { timeOf } from './comparison.ts';
 import { limits } from './limits.ts';
 
 const deadlineWord = /^(expir\w*|until|deadline|due|end|renew\w*|next)$/;
-/** Passing the deadline of a session only signs its user out. */
+/**
+ * Matches session tables. Their deadlines are not explored, because an expired session only signs its user
+ * out.
+ */
 const sessionTable = /\.sessions?$/i;
 const deadlinePrefix = 'the deadline in ';
 
@@ -72,7 +75,7 @@ export function scheduleApproach(index: number, leadMs: number): Call {
   });
 }
 
-/** Lets the schedule that was approached run. */
+/** Returns the call that runs the schedule after `scheduleApproach` has moved the clocks close to it. */
 export function scheduleRun(index: number): Call {
   return pseudoCall('a schedule', true, async (run) => {
     const dueMs = (await run.scheduleTimes())[index] ?? 0;

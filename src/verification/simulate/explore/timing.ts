@@ -8,7 +8,7 @@ const statementOf = ({ tables, detail = '' }: FaultPoint): string =>
 
 /** Tracks the writes that the application makes on its own timers, without being called. */
 export class Timing {
-  /** The tables and hosts that it writes to without being called. */
+  /** The tables and hosts that the application writes to without being called. */
   readonly periodic = new Set<string>();
   readonly #polls = new Set<string>();
   #quietMs: number = limits.quietMs;
@@ -19,7 +19,7 @@ export class Timing {
     return isCareful ? this.#carefulQuietMs : this.#quietMs;
   }
 
-  /** Learns from the points that the system passed while it was not called. */
+  /** Learns the periodic work from the fault points that the system passed while idle. */
   noteIdle(points: readonly PassedPoint[]): void {
     for (const { kind, visit, tables } of points) {
       if (kind === 'read' || visit === 1) continue;
@@ -29,7 +29,8 @@ export class Timing {
     const reads = points.filter(({ kind }) => kind === 'read');
     for (const [statement, { length }] of Map.groupBy(reads, statementOf)) {
       this.#polls.add(statement);
-      // A poller, such as the relay of an outbox, may act on what a call wrote. Two instances run it.
+      // Wait at least one polling period, because a poller such as an outbox relay may act on what a call
+      // wrote. The factor 2 accounts for the two instances that poll.
       const periodMs = Math.min(limits.idleMs, (2 * limits.idleMs) / length);
       this.#carefulQuietMs = Math.max(this.#carefulQuietMs, periodMs);
     }

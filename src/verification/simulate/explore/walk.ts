@@ -7,14 +7,17 @@ import type { Frontier } from './frontier.ts';
 import { limits } from './limits.ts';
 import { passesDeadline } from './timers.ts';
 
-/** An operation's first use in a walk is the one most likely to make others possible. */
+/** The bonus for an operation's first use in a walk, which is the use most likely to enable other calls. */
 const firstUseBonus = 0.5;
-/** A kind of step that no walk has taken may lead to new states. */
+/** The bonus for a kind of step that no walk has taken yet, which may lead to new states. */
 const noveltyBonus = 1.5;
 const entersAccount =
   /sign.?(up|in)|log.?in|register|create.?(user|account|session)$|^POST \S*\/(users|sessions)$/i;
 
-/** A refusal that writes, such as a failed sign-in, is counted apart from the operation's successes. */
+/**
+ * Returns the key under which a call is counted. A refusal that writes, such as a failed sign-in, is counted
+ * apart from the operation's successes.
+ */
 const useOf = ({ call, alone }: Candidate): string =>
   `${call.operation.name}${alone.replies.every(isSuccess) ? '' : ' refused'}`;
 
@@ -36,7 +39,10 @@ export interface WalkOptions {
   readonly userCount: number;
 }
 
-/** The repetition of one operation, for as long as it reads amounts that it has not read before. */
+/**
+ * A run of calls to one operation, to reach a quota. It continues while each call reads counts or amounts not
+ * seen before.
+ */
 interface Burst {
   last: Candidate;
   readonly amounts: Set<string>;
@@ -66,8 +72,8 @@ export class Walk {
   }
 
   /**
-   * Whether the next step may call this operation. A walk first adds its users. On the way to a quota, it
-   * calls only the operations that may compete for it.
+   * Whether the next step may call this operation. A walk first signs up its users. While it tries to exhaust
+   * a quota, it calls only the operations that may count against that quota.
    */
   wants({ name, method }: CallableOperation): boolean {
     if (this.#isEntering) return entersAccount.test(name);
@@ -79,7 +85,10 @@ export class Walk {
     return this.#userCount > 0 && this.#entryMisses < limits.entryMissesMax;
   }
 
-  /** Whether an operation signs users up or in, although the walk has its users. */
+  /**
+   * Whether the operation is a sign-up or sign-in that is not needed, because the walk already has all its
+   * users.
+   */
   isSpareEntry({ name }: CallableOperation): boolean {
     return !this.#isEntering && entersAccount.test(name);
   }
@@ -88,7 +97,7 @@ export class Walk {
     return this.#stepsLeft <= 0 && this.#burst === undefined;
   }
 
-  /** Gives up the steps that come on top of the walk's depth. */
+  /** Cancels the extra steps that the walk may take beyond its depth. */
   shorten(): void {
     this.#stepsLeft -= this.#newStepCount;
     this.#newStepCount = 0;
@@ -127,7 +136,8 @@ export class Walk {
     this.#uses.set(useOf(candidate), this.#usesOf(candidate) + 1);
     this.#frontier.take(candidate);
 
-    // A quota may apply to only one plan, and one of a seat for each user needs many users.
+    // Try a burst for each label, and with both few and many users: a quota may apply to only one plan, and a
+    // seat limit needs many users.
     const mayBurst = !this.#isEntering && !call.operation.isTimer && mayHaveQuota(candidate);
     const cases = [String(this.#userCount > limits.fewUsersMax), ...labels];
     if (mayBurst && this.#coverage.isAnyDue(`burst ${behaviour}`, cases))

@@ -8,10 +8,10 @@ import { limits } from './limits.ts';
 
 type Fault = 'crash' | 'pause';
 
-/** Plays a scenario without random faults. `prepare` runs before its workload. */
+/** Runs a scenario without random faults. `prepare` runs before its workload. */
 type PlayScenario = (prepare: (world: World) => void) => Promise<Played>;
 
-/** Plays a scenario once for each of its points with a crash there, and once with a stall. */
+/** Runs a scenario twice for each of its fault points: once with a crash there, and once with a stall. */
 export async function exploreWithInvariant(
   play: PlayScenario,
   { faults, until = '', isOutOfTime }: Pick<ExplorerOptions, 'faults' | 'until' | 'isOutOfTime'>,
@@ -20,7 +20,7 @@ export async function exploreWithInvariant(
   const note = ({ run, failure }: Played, cause: string): void => {
     if (failure === undefined) return;
     const reason = describeError(failure.error);
-    // The same assertion may name other ids each time.
+    // Strip ids, so that repeats of an assertion count as one finding.
     const id = findingId(
       'invariant',
       reason
@@ -76,7 +76,10 @@ export async function exploreWithInvariant(
   };
 }
 
-/** The same seed passes the same points in the same order, up to the first fault. */
+/**
+ * Injects a fault at the point with this index. The index is stable because a seed passes the same points in
+ * the same order until the first fault.
+ */
 function strike(world: World, index: number, kind: Fault): void {
   let passed = 0;
   world.needsSites = true;

@@ -9,8 +9,8 @@ const otherPurpose = /invit|reset|forgot|verif|share/i;
 const tokenLengthMin = 8;
 
 /**
- * Users that are only named. A service that trusts its gateway accepts them, and any other sees anonymous
- * requests.
+ * Users with a name but no credentials. A service that trusts its gateway accepts them, and any other sees
+ * anonymous requests.
  */
 const strangers: readonly Caller[] = [{ name: 'ada' }, { name: 'bob' }, { name: 'cleo' }];
 

@@ -19,7 +19,7 @@ export interface Fact {
   readonly origin: 'setup' | 'input' | 'response' | 'row' | 'outside';
   /** The operation that had it as an input. */
   readonly inputOf?: string | undefined;
-  /** The values of the same call or row. */
+  /** All values that occurred in the same call or row as this one. */
   readonly together: ReadonlySet<unknown>;
   /** How many newer calls of its operation, or newer rows of its table, there are. */
   readonly age: number;
@@ -82,7 +82,7 @@ export function factsOf({
   return facts;
 }
 
-/** Chooses known values for the fields of one input, so that they fit each other. */
+/** Chooses known values for the fields of one input, so that they are consistent with each other. */
 export class FactChooser {
   readonly #facts: readonly Fact[];
   readonly #operation: DescribedOperation;
@@ -105,7 +105,8 @@ export class FactChooser {
     const isReference =
       isInPath || field.schema.format === 'uuid' || identifier.test(name.at(-1) ?? 'id') || party.test(key);
 
-    // A provider's event has a new id, and refers to what the provider has issued, under any name.
+    // A webhook event usually gets a new id. Its other fields may take any value that the provider has
+    // issued, whatever the field's name.
     const isFromProvider = isWebhook(this.#operation) && !isInPath;
     const isTopLevel = field.path.filter((part) => part !== 'body').length === 1;
     if (isFromProvider && isTopLevel && eventIdField.test(key) && this.#random.chance(newEventChance))
@@ -131,7 +132,7 @@ export class FactChooser {
     return field.type === 'string' ? String(fact.value) : Number(fact.value);
   }
 
-  /** Prefers recent values, so that calls meet on the same rows, and values that occurred together. */
+  /** Prefers recent values, so that calls contend for the same rows, and values that occurred together. */
   #preference({ value, age, together, origin, name }: Fact, isReference: boolean): number {
     const others = this.#chosen.filter((other) => other.value !== value);
     const isRelated = others.some((other) => typeof other.value === 'string' && together.has(other.value));
@@ -149,7 +150,10 @@ export class FactChooser {
     return bonus - penalty + 2.5 * this.#random.fraction() ** 2;
   }
 
-  /** Whether this is a sign-in that was made with the value before. Another user adds more to a walk. */
+  /**
+   * Whether this operation is a sign-in that has already used the value. Signing in a different user adds
+   * more coverage.
+   */
   #hasSignedIn(value: Fact['value']): boolean {
     const { name } = this.#operation;
     return (

@@ -13,7 +13,7 @@ const nextWeekMs = Date.UTC(2030, 0, 7, 9);
 
 const people = ['ada', 'bob', 'cleo', 'dan', 'eve'];
 const things = ['tea', 'lamp', 'vase', 'rug', 'book'];
-/** Text that people do type, and that code often mishandles. */
+/** Edge-case strings that real users type, and that code often mishandles. */
 const awkwardTexts = [
   "O'Brien",
   'Zoë Müller',
@@ -32,7 +32,9 @@ const awkwardEmails = ['Ada@Example.com', "o'brien@example.com", 'ada+news@examp
 const isEnd = (words: readonly string[]): boolean =>
   words.some((word) => /^(end|until|to|out|expire|deadline|due)$/.test(word));
 
-/** The end of a period comes after its start, and periods often overlap. */
+/**
+ * Returns a time such that an end field is always after a start field, and generated periods often overlap.
+ */
 function instantMs(words: readonly string[], random: Prng, unitMs = hourMs): number {
   return nextWeekMs + unitMs * (random.below(2) + (isEnd(words) ? 2 : 0));
 }
@@ -115,7 +117,10 @@ export function textFor(schema: JsonSchema, name: string, random: Prng, isAwkwar
   }
 }
 
-/** The range that a schema states. The bounds of a machine integer say nothing about the application. */
+/**
+ * Returns the range that a schema states, ignoring the bounds of a machine integer, which say nothing about
+ * the application.
+ */
 export function rangeOf(schema: JsonSchema): { readonly min: number; readonly max: number } {
   const step = Number(schema.multipleOf ?? (schema.type === 'number' ? 0.01 : 1));
   const bound = (name: string): number | undefined => {
@@ -128,7 +133,7 @@ export function rangeOf(schema: JsonSchema): { readonly min: number; readonly ma
   };
 }
 
-/** Numbers are few and small, so that stocks, balances and quotas run out. */
+/** Generates a number from a few small values, so that stocks, balances and quotas run out. */
 export function numberFor(schema: JsonSchema, name: string, random: Prng, isAwkward: boolean): number {
   const { min, max } = rangeOf(schema);
   if (isAwkward) return pick(random, [min, max, Math.min(max, Math.max(min, 0))].filter(Number.isFinite));

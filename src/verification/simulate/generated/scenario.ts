@@ -20,7 +20,10 @@ const unauthenticated = 401;
 /** Whether a problem was accepted, so that no seed should fail for it. */
 export type IsKnown = (check: 'error' | 'background', subject: string) => boolean;
 
-/** The workload of random seeds without a scenario. It fails on a server error that no fault explains. */
+/**
+ * The default workload of random seeds, for a simulation without a scenario. It fails on a server error that
+ * no injected fault explains.
+ */
 export function generatedWorkload(source: CallSource, isKnown: IsKnown): Scenario['workload'] {
   return async ({ random, sleep, given }) => {
     const run = currentRun();
@@ -69,7 +72,10 @@ export function generatedWorkload(source: CallSource, isKnown: IsKnown): Scenari
   };
 }
 
-/** A fault explains a 503 or a 504. It explains a 500 only if a handler lets an outside failure through. */
+/**
+ * Whether no injected fault explains a server error. A fault explains a 503 or a 504, but a 500 only if a
+ * handler passes on the failure of an outside API.
+ */
 function isUnexplained({ status, reason }: Reply, { world, externals }: Run): boolean {
   if (status < 500) return false;
   if (world.faults.length === 0) return true;
@@ -79,7 +85,10 @@ function isUnexplained({ status, reason }: Reply, { world, externals }: Run): bo
   return (reason === 'internal' || reason === 'data_loss') && !hasCalledOutside;
 }
 
-/** A happy path may throw once a fault has struck. */
+/**
+ * Wraps a workload so that its errors are ignored once a fault has been injected, since it may assume that
+ * calls succeed.
+ */
 export function tolerantWorkload(workload: Scenario['workload']): Scenario['workload'] {
   return async (simulated) => {
     try {

@@ -15,7 +15,7 @@ export interface Field {
 
 export interface ValueOptions {
   readonly random: Prng;
-  /** Prefers the schema's boundaries and awkward text to ordinary values. */
+  /** Prefers the schema's boundary values and edge-case strings to ordinary values. */
   readonly isAwkward?: boolean | undefined;
   /** Returns a value to use for a field, such as a known id, or undefined to have one generated. */
   known?(field: Field): unknown;
@@ -53,7 +53,7 @@ export function valueFor(root: JsonSchema, options: ValueOptions): unknown {
       .filter(([name]) => required.includes(name) || (depth < depthMax && random.chance(0.65)))
       .map(([name, field]) => [name, generate(field, [...path, name], depth + 1)]);
 
-    // A record has no properties of its own.
+    // A record (map) schema lists no properties, so its keys are generated too.
     const { additionalProperties: values, propertyNames: names = {} } = schema;
     if (schema.properties === undefined && isRecord(values) && depth < depthMax) {
       const keys = required.length > 0 ? required : [generate(names as JsonSchema, path, depth + 1)];

@@ -8,12 +8,12 @@ import { pick } from './scalars.ts';
 import { type Field, otherChoicesOf, valueFor } from './schema-values.ts';
 
 const attemptsMax = 20;
-/** Once an operation has succeeded, it gets this many awkward inputs at each step, and in all. */
+/** Once an operation has succeeded, it gets this many edge-case inputs per step, and this many in total. */
 const probesPerStep = 4;
 const probesMax = 40;
-/** Two reads with different inputs show a cache whose key lacks a field. */
+/** The chance of a second read with a different input, which exposes a cache whose key omits a field. */
 const variedReadChance = 0.3;
-/** How many other choices of its enums and booleans a call is made with at one step. */
+/** How many variants of a call, with other enum and boolean values, are tried at one step. */
 const choicesPerStep = 3;
 /** Where there are public operations, one walk in this many calls the internal ones. */
 const internalWalkPeriod = 3;
@@ -109,13 +109,16 @@ export class GeneratedCalls implements CallSource {
     return calls;
   }
 
-  /** Returns the same call by other users. Two of them may compete for what the first one offers. */
+  /**
+   * Returns copies of the call made by other users. Two of them may compete for something that the original
+   * caller offers.
+   */
   #asRivals(call: Call | undefined, knowledge: Knowledge): Call[] {
     if (call?.caller === undefined) return [];
     const latest = new Map(callersOf(knowledge, this.#users).map((caller) => [caller.name, caller]));
     latest.delete(call.caller.name);
 
-    // Those who have not yet made such a call come first, because each user may have only one turn.
+    // Users who have not yet called this operation come first, because it may be allowed only once per user.
     const earlier = knowledge.history.filter((step) => step.call.operation === call.operation);
     const ranked = [...latest.values()].map((caller) => {
       const hasCalled = earlier.some((step) => step.call.caller?.name === caller.name);
@@ -130,8 +133,9 @@ export class GeneratedCalls implements CallSource {
   }
 
   /**
-   * A direct call of an internal operation can break what its usual caller relies on, so the two kinds are
-   * kept apart. A lone service has no such caller.
+   * Returns the operations for a walk. Internal and public ones get separate walks, because a direct call of
+   * an internal operation can break what its usual caller relies on. A service that runs alone has no such
+   * caller.
    */
   operationsOf(walk: number): readonly DescribedOperation[] {
     const isLone = new Set(this.operations.map(({ service }) => service)).size === 1;
@@ -164,7 +168,7 @@ export class GeneratedCalls implements CallSource {
     return undefined;
   }
 
-  /** Returns copies of a call that each have an awkward value in one field. */
+  /** Returns copies of a call that each have an edge-case value in one field. */
   async #probes(call: Call, operation: DescribedOperation, knowledge: Knowledge): Promise<Call[]> {
     const count = this.#probeCounts.get(operation.name) ?? 0;
     if (count >= probesMax || operation.input === undefined) return [];

@@ -13,7 +13,10 @@ import {
   transactionStatus,
 } from './wire.ts';
 
-/** Lock waits fail at once, because the server would grant locks in an order that the seed cannot control. */
+/**
+ * Makes lock waits fail at once, because the server would grant locks in an order that the seed cannot
+ * control.
+ */
 const settings = `SET lock_timeout = 1; SET statement_timeout = 0;
   SET idle_in_transaction_session_timeout = 0; SET synchronous_commit = off`;
 
@@ -37,7 +40,8 @@ export class BackendConnection {
     this.#socket = socket;
     this.#socket.removeAllListeners('data').on('data', (bytes: Buffer) => this.#read(bytes));
 
-    // `lock_timeout` does not end every wait, and a statement may have reset it.
+    // A real-time timeout is the fallback, because `lock_timeout` does not cover every wait, and a statement
+    // may have reset it.
     this.#socket.setTimeout(limits.statementRealMsMax).on('timeout', () => {
       if (this.#waiting.length === 0) return;
 

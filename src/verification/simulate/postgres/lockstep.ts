@@ -80,8 +80,8 @@ export class LockstepPostgres {
   }
 
   /**
-   * Whether the session is part of a cycle of lock waits. Each blocked statement is run once more, to see
-   * which sessions it waits for.
+   * Whether the session is part of a deadlock cycle. Each blocked statement is run once more, to see which
+   * sessions it waits for.
    */
   async isDeadlocked(start: PostgresSession): Promise<boolean> {
     const reached = new Set([start]);

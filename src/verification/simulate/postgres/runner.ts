@@ -24,7 +24,10 @@ export class StatementRunner {
     this.backend = backend;
   }
 
-  /** After `blocked` the statement can be tried again. After `commit blocked` its transaction is gone. */
+  /**
+   * Runs a statement once. After the result `blocked` it can be tried again. After `commit blocked` its
+   * transaction has been lost.
+   */
   async attempt(statement: Statement, wallMs: number): Promise<Message[] | 'blocked' | 'commit blocked'> {
     const { backend } = this;
     const { status } = backend;
@@ -50,7 +53,8 @@ export class StatementRunner {
   /** Runs a blocked statement so that it really waits, while `observe` looks at what it waits for. */
   async findBlockers(statement: Statement, observe: ObserveBlockers): Promise<number[]> {
     const { backend } = this;
-    // Outside a transaction the session holds no lock, so it cannot be part of a deadlock.
+    // Outside a transaction the session holds no lock, so it cannot be part of a deadlock and its blockers
+    // are not needed.
     if (backend.status !== transactionStatus.open || statement.isControl) return [];
 
     let isOver = false;

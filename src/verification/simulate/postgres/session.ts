@@ -44,7 +44,10 @@ export class PostgresSession {
   #isRunning = false;
   #isListening = false;
   #isClosed = false;
-  /** Counts the statements that have ended, so that a timer can tell whether it still applies. */
+  /**
+   * Counts the statements that have ended, so that a timer can tell whether its statement is still the
+   * current one.
+   */
   #endedCount = 0;
 
   constructor(

@@ -25,7 +25,10 @@ export interface Statement {
   readonly isControl: boolean;
   /** The prepared statements that it creates. */
   readonly names: readonly string[];
-  /** If the simulation added a message, the type of the response to it, which the client must not get. */
+  /**
+   * If the simulation injected a message, the type of the server's response to it, which must be hidden from
+   * the client.
+   */
   readonly hiddenResponseType: string | undefined;
 }
 

@@ -49,7 +49,7 @@ const keywords = {
   localtime: 'time',
 } as const;
 
-/** TypeORM writes `CURRENT_TIMESTAMP(6)` as a cast of this. */
+/** TypeORM writes `CURRENT_TIMESTAMP(6)` as a cast of `('now'::text)`, so that expression is replaced too. */
 const nowText = { real: "('now'::text)", virtual: `(${schema}.now_text())` };
 
 const define = (signature: string, type: string, value: string): string =>
@@ -76,7 +76,9 @@ export function clockSql(wallMs: number, startsTransaction: boolean): string {
 const functionNames = Object.keys(functions).join('|');
 const keywordNames = Object.keys(keywords).join('|');
 const mentioned = new RegExp(`${functionNames}|${keywordNames}`, 'i');
-/** Matches before a name that is being used: one that is neither part of another name nor being defined. */
+/**
+ * A lookbehind that matches only where a name is used, not where it is defined or is part of another name.
+ */
 const used = String.raw`\b(?<![.$]|\b(?:function|exists|as)\s+)`;
 const functionCall = new RegExp(
   String.raw`${used}(?:(?:pg_catalog|public|extensions)\.)?(${functionNames})\s*\(\s*\)`,

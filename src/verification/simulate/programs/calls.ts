@@ -17,7 +17,7 @@ export async function readCalls(files: readonly CallFile[]): Promise<Plan['calls
     const operations = files.flatMap(({ file, service }) => readOpenApi(file, service));
     if (files.length === 1) return operations;
 
-    // Operations of different services may have the same name.
+    // Prefix each name with its service, because operations of different services may have the same name.
     return operations.map((each) => ({ ...each, name: `${each.service} ${each.name}` }));
   }
 

@@ -41,7 +41,7 @@ export async function startStandalone(
     return address;
   });
 
-  // One at a time, as in a rolling start, because each may create its tables.
+  // Instances start one at a time, because each may create the program's tables.
   for (const instance of instances) await instance.start();
 }
 

@@ -81,8 +81,8 @@ function detect(endpoint: Endpoint, done: (protocol: Protocol | undefined) => vo
   endpoint.attach({ data, end() {}, reset() {} });
   endpoint.resume();
 
-  // In SMTP the server speaks first, but so it does in MySQL's protocol and others. So a silent client counts
-  // as SMTP only if a mail setting in its environment names this port.
+  // SMTP clients wait for the server to speak first, but so do those of MySQL and others. So a silent client
+  // counts as SMTP only if a mail setting in its environment names this port.
   const client = endpoint.peer.process;
   const isMailPort = (): boolean =>
     Object.entries(client.env).some(
@@ -92,6 +92,7 @@ function detect(endpoint: Endpoint, done: (protocol: Protocol | undefined) => vo
     if (!hasSpoken) done(isMailPort() ? 'smtp' : undefined);
   };
 
-  // If a fault has paused the client during the first wait, the second gives its bytes time to arrive.
+  // Wait twice: if a fault pauses the client during the first wait, the second gives its bytes time to
+  // arrive.
   client.after(limits.firstBytesMs, () => client.after(limits.firstBytesMs, onSilence));
 }

@@ -162,7 +162,7 @@ export class RedisSession {
     const { site } = peer;
     peer.site = undefined;
 
-    // An idle queue worker sends these all the time, so no faults are injected at them.
+    // Polls get no faults, because an idle queue worker sends these commands constantly.
     const isPoll = !hasChanged && (first[0]?.startsWith('EVAL') || blockingMs(first) !== undefined);
     const isStalledCheck = firstKeyOf(first)?.endsWith(':stalled');
     if (isPoll || isStalledCheck) return undefined;

@@ -6,7 +6,10 @@ import type { RedisValue } from './wire.ts';
 
 const collect = (body: string): string => `local found = {} ${luaForEachKey(body)} return found`;
 
-/** Lua that reads the keys without an expiry. Others are caches, locks or sessions, and may differ by run. */
+/**
+ * Lua that reads the keys without an expiry. Expiring keys are caches, locks or sessions, which may differ
+ * between runs.
+ */
 const lastingKeys = collect(`
   local type = redis.call('TYPE', key).ok
   local read = ({ string = {'GET'}, hash = {'HGETALL'}, set = {'SMEMBERS'}, list = {'LRANGE', 0, -1},
@@ -30,7 +33,7 @@ const busyQueues = collect(`
     if isBusy then table.insert(found, queue) end
   end`);
 
-/** BullMQ scores a delayed job with its due time in milliseconds times this. */
+/** BullMQ's score for a delayed job is its due time in milliseconds multiplied by this. */
 const delayScale = 4_096;
 const soonMs = 30_000;
 
@@ -84,7 +87,7 @@ export class RedisStore implements TableStore, BackgroundWork {
     return [...new Set(queues)].map((queue) => `A job of the queue ${queue} has not finished.`);
   }
 
-  /** There are no timers to fire: BullMQ jobs that are due later than `soonMs` are not explored. */
+  /** Returns no timers, because BullMQ jobs that are due later than `soonMs` are not explored. */
   async timers(): Promise<string[]> {
     return [];
   }

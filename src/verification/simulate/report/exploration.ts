@@ -34,7 +34,7 @@ export function severityOf({ id, check, allowed }: Evidence, judging: Judging): 
   return isWarning(check) || isTolerated ? 'warning' : 'failure';
 }
 
-/** Judges the evidence, and writes a page for each finding. */
+/** Classifies each piece of evidence as a finding, and writes a report page for each. */
 export function publishExploration(
   { evidence, ...explored }: Explored,
   publishing: Publishing,

@@ -7,8 +7,8 @@ import type { Exploration } from './finding.ts';
 import { seedPage, writePage } from './page.ts';
 
 /**
- * Exploration has found a bug, or a seed broke the workload or the invariant. The message explains it, and
- * `cause` is what a seed threw.
+ * Thrown when exploration has found a bug, or a seed has made the workload or the invariant fail. The message
+ * explains the failure, and `cause` is the error that the seed threw.
  */
 export class SimulationFailure extends Error {
   override readonly name = 'SimulationFailure';
@@ -17,7 +17,7 @@ export class SimulationFailure extends Error {
   readonly faults: readonly string[];
   /** The file with the sequence diagram, unless it could not be written. */
   readonly page: string | undefined;
-  /** What was tried and found, if it is the exploration that failed. */
+  /** The results of the exploration, if that is what failed. */
   readonly exploration: Exploration | undefined;
 
   constructor(

@@ -53,7 +53,7 @@ export type CheckName = keyof typeof remedies;
 
 export const isWarning = (check: CheckName): boolean => check in warnings;
 
-/** An id needs no quoting in a shell. */
+/** Builds a finding's id, using only characters that need no quoting in a shell. */
 export const findingId = (check: CheckName, subject: string): string =>
   `${check}:${subject.replace(/[^\w./]+/g, '-').replace(/^-|[-.]+$/g, '')}`;
 
@@ -70,7 +70,7 @@ export interface Evidence {
   readonly id: string;
   readonly check: CheckName;
   readonly title: string;
-  /** The fewest calls that were found to lead to the state. */
+  /** The shortest known sequence of calls that leads to the state. */
   readonly history: readonly string[];
   /** The calls that show the problem in that state. */
   readonly calls: readonly string[];
@@ -95,7 +95,7 @@ export interface Finding extends Omit<Evidence, 'story'> {
 
 export interface UnreachedOperation {
   readonly operation: string;
-  /** Its most common outcome. */
+  /** The operation's most common outcome. */
   readonly refusal: string;
   readonly advice: string;
 }
@@ -108,12 +108,12 @@ export interface Exploration {
   readonly unreached: readonly UnreachedOperation[];
   /** The outcomes of undisturbed calls. */
   readonly outcomes: OutcomeCounts;
-  /** The ordered pairs of operations of which one ran while the other was held. */
+  /** The number of ordered pairs of operations that were raced, one running while the other was paused. */
   readonly pairs: number;
-  /** The distinct reads, commits and outside requests that were disturbed. */
+  /** The number of distinct reads, commits and outside requests at which a fault was injected. */
   readonly points: number;
   readonly trials: number;
-  /** False if a budget or a failure ended it before it had run out of new behaviour. */
+  /** False if a budget or a failure ended the exploration while it was still finding new behaviour. */
   readonly isComplete: boolean;
   /** What was left out, and why. */
   readonly notes: readonly string[];

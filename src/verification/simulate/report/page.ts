@@ -82,7 +82,7 @@ function pageOf(title: string, header: string, story: readonly StoryEvent[]): st
   const rest = story.length - events.length;
 
   const rows = events.map(({ atMs, type, from, to = from, text, detail }, index) => {
-    // A lane is two columns wide, and its line is between them.
+    // Each lane of the diagram is two grid columns wide, with its lifeline between them.
     const start = 2 * lanes.indexOf(from) + 3;
     const end = 2 * lanes.indexOf(to) + 3;
     const columns =

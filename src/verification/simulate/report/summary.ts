@@ -14,7 +14,7 @@ export interface SimulateSummary {
   readonly outcomes: OutcomeCounts;
   /** Names each operation that was called and never succeeded, and what else deserves a look. */
   readonly warnings: readonly string[];
-  /** The same seeds give the same hash of all messages, commits and faults. */
+  /** A hash of all messages, commits and faults, which is the same for the same seeds. */
   readonly traceHash: string;
   /** Absent if the scenario was not explored. */
   readonly exploration?: Exploration | undefined;

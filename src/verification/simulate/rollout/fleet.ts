@@ -99,7 +99,8 @@ export class RolloutFleet {
     const { world } = this.#run;
     const countStarts = (): number => [...world.fallible].filter(({ name }) => name === instance).length;
     const startsMax = countStarts() + limits.startsMax;
-    // A fault can keep an instance from starting for a while.
+    // Failed starts count only in runs without faults, because a fault can keep an instance from starting for
+    // a while.
     const isHopeless = (): boolean => world.faults.length === 0 && countStarts() > startsMax;
 
     await this.#until(() => !world.restarting.has(instance) || isHopeless());

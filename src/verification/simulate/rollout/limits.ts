@@ -6,7 +6,7 @@ export const limits = {
   overlapChance: 0.4,
   /** How long an instance may take to drain, and its successor to become ready. */
   replaceMsMax: 60_000,
-  /** Without faults, an instance that fails to start this often is given up. */
+  /** In a run without faults, the rollout gives up on an instance that fails to start this many times. */
   startsMax: 2,
   pollMs: 10,
   /** After a start, callers learn of the instance within this time. */

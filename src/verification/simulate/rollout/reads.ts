@@ -4,7 +4,7 @@ import { describeCall } from '../report/describe.ts';
 import type { Run } from '../run.ts';
 import { limits } from './limits.ts';
 
-/** The values in a response, by their paths. */
+/** The values in a response, keyed by their JSON paths. */
 type Values = Map<string, unknown>;
 
 /**
@@ -59,7 +59,8 @@ export class ReleaseReadCheck {
       Promise.all(reads.map(({ call, number }) => this.#read(call, number)));
 
     const first = await readAll();
-    // The pause makes a timestamp in whole seconds differ between the two reads, so that it is left out.
+    // The pause makes timestamps in whole seconds differ between the two reads, so that they are excluded
+    // from the comparison.
     await this.#run.client.sleep(1_000);
     const second = await readAll();
 

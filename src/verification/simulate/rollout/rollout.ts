@@ -51,7 +51,8 @@ export class Rollout {
       return result;
     } finally {
       this.#run.beforeCall = undefined;
-      // If a replacement failed, its error is thrown instead, because it may have caused the workload's.
+      // If a replacement failed, its error is thrown instead, because it may have caused the workload's
+      // error.
       await this.#ended;
     }
   }

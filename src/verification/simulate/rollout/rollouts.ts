@@ -20,7 +20,7 @@ export interface RolloutRecord {
   readonly lines: readonly string[];
 }
 
-/** The scenario cannot judge a rollout, because the old release alone does not pass it. */
+/** The old release fails the scenario even without a rollout, so the scenario cannot be used to test one. */
 export class OldReleaseFails extends HoldfastError {
   constructor(cause: unknown) {
     super(
@@ -52,7 +52,7 @@ export class RolloutRunner {
     const { failure } = await play(run, { ...this.#scenario, workload }, options);
     this.#callCount = rollout.callCount;
 
-    // Generated calls differ in each seed, so each seed reports its own failures.
+    // Generated calls differ in each seed, so a failure here is left for the individual seeds to report.
     const isLeftToSeeds = this.#isGenerated && this.#callCount > 0;
     if (failure !== undefined && !isLeftToSeeds) throw new OldReleaseFails(failure.error);
   }
@@ -76,7 +76,7 @@ export class RolloutRunner {
     const { world } = run;
     const warnings = describeOnlyInstances(fleet);
     const onStranded = (work: string[]): void => {
-      // A fault can hold up any work.
+      // Warn only in runs without faults, because a fault can delay any work.
       if (world.faults.length > 0) return;
       warnings.push(...work.map((text) => `After a rollback, this waits for the new release: ${text}`));
     };

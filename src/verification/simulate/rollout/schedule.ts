@@ -33,8 +33,8 @@ export function drawRolloutSchedule(
     for (const instance of replaced) moves.push({ instance, to: 'old' });
   }
 
-  // The replacements fall within a window of calls. With a narrow window, most calls meet one release alone.
-  // With a wide one, most calls meet both.
+  // The replacements fall within a window of calls. With a narrow window, most calls run while only one
+  // release is up. With a wide one, most run while both are.
   const drawPlace = (first: number, last: number): number => first + random.below(last - first + 1);
   const spansAllCalls = random.chance(0.5);
   const ends = spansAllCalls ? [0, callCount] : [drawPlace(0, callCount), drawPlace(0, callCount)];

@@ -1,11 +1,14 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 
-/** The SQLite files that a start of the services has left. Copying them is much faster than migrating. */
+/**
+ * The SQLite files as they are after the services' first start. Copying them is much faster than migrating
+ * again.
+ */
 export class MigratedFiles {
   readonly #files = new Map<string, Buffer>();
 
-  /** The databases must be closed. */
+  /** Saves copies of the files. The databases must be closed first. */
   save(paths: readonly string[]): void {
     for (const path of paths) this.#files.set(path, readFileSync(path));
   }

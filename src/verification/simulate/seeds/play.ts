@@ -11,7 +11,8 @@ export interface Played {
 
 export interface PlayOptions {
   /**
-   * Whether to also wait for writes that the application defers with its own timers, which are in no table.
+   * Whether to also wait for writes that the application defers with its own timers, which no table shows as
+   * pending.
    */
   readonly isPatient: boolean;
   /** Runs in the client's process, after the setup and before any fault. */
@@ -48,7 +49,10 @@ async function playOpen(run: Run, scenario: Scenario, { isPatient, prepare }: Pl
   await run.inClient('The invariant', () => settle(run, endMs, isPatient, check));
 }
 
-/** Checks when the services are idle, and again at growing intervals, because recovery may still be due. */
+/**
+ * Checks the invariant when the services are idle, and again at growing intervals, because recovery may not
+ * have run yet.
+ */
 async function settle(
   run: Run,
   endMs: number,

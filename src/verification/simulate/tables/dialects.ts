@@ -37,7 +37,7 @@ const sqliteRows = ({ name, quoted }: TableLayout): string =>
   name === sqliteCounters ? `${quoted} WHERE substr(name, 1, 9) <> 'holdfast_'` : quoted;
 
 const sqlite: Dialect = {
-  // The counters are a table. They come last, because inserts change them.
+  // SQLite keeps its id counters in a table. It is restored last, because inserts change the counters.
   columns: `SELECT t.name AS tbl, printf('"%w"', t.name) AS quoted, c.name,
       lower(c.type) = 'integer' AND c.pk = 1
         AND (SELECT max(pk) FROM pragma_table_info(t.name)) = 1 AS is_serial
@@ -85,7 +85,7 @@ const sequenceName = "format('%I.%I', schemaname, sequencename)";
 const postgresJson = ({ quoted }: TableLayout): string =>
   `SELECT json_agg(whole_row)::text FROM ONLY ${quoted} whole_row`;
 
-/** In one statement, foreign keys are checked at its end. */
+/** Combines the statements into one, so that foreign keys are checked only after all have run. */
 const together = (statements: readonly string[]): string =>
   statements.length === 0
     ? ''

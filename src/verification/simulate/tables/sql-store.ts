@@ -4,7 +4,10 @@ import { isPlatformTable } from '../points.ts';
 import { type Dialect, dialects, type TableColumn, type TableLayout } from './dialects.ts';
 import type { TableStore, Tables } from './store.ts';
 
-/** Running instances keep positions and leases of these in memory, so they cannot go back. */
+/**
+ * Matches the tables that are never restored, because running instances keep their positions and leases in
+ * memory.
+ */
 const neverRestored = /^(schema_versions$|holdfast_(events?(_|$)|job_|migr|schema|keys_))/;
 
 export async function queryRows<T>(database: Database<AnyTables>, text: string): Promise<T[]> {
@@ -68,7 +71,7 @@ export class SqlStore implements TableStore {
         if (attempt === 2) return false;
 
         const refill = dialect.refill(attempt === 0 ? changed : all);
-        // The next comparison shows whether a constraint refused it.
+        // An error is ignored, because the next comparison shows whether a constraint rejected the restore.
         await this.#execute([...refill, counters]).catch(() => {});
       }
     };

@@ -11,7 +11,7 @@ export interface TableStore {
    * could not, and the explorer then starts the system afresh.
    */
   checkpoint(): Promise<() => Promise<boolean>>;
-  /** Advances the counters of generated ids, which shows the columns that depend on them. */
+  /** Advances the auto-increment counters, which reveals the columns whose values depend on them. */
   skipIds?(count: number): Promise<void>;
   /** The columns known to hold generated ids, as `<service>.<table>.<column>`. */
   readonly idColumns?: readonly string[];
@@ -19,7 +19,10 @@ export interface TableStore {
 
 /** Work that goes on after a response. Its methods run in the client's simulated process. */
 export interface BackgroundWork {
-  /** Its recovery is silent for longer than a seed waits, so an invariant must wait until it has finished. */
+  /**
+   * Whether recovery can show no activity for longer than a seed waits. The invariant must then wait until
+   * the work has finished.
+   */
   readonly recoversSlowly?: boolean;
   /** A sentence for each piece of work that is running, due soon or failing. */
   unfinished(): Promise<string[]>;

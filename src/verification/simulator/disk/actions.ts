@@ -40,8 +40,8 @@ export class DiskOperations implements LockHolder {
   }
 
   /**
-   * The process's state as the holder of a file lock. It is `dying` while its operations continue after it
-   * has ended, which they do unless the power failed too.
+   * The process's state as the holder of a file lock. It is `dying` if the process has ended but its disk
+   * operations are still in flight, which happens unless the power failed too.
    */
   get state(): LockHolder['state'] {
     if (this.#process.life.alive) return 'alive';

@@ -70,7 +70,8 @@ export class SimulatedDisk implements Disk {
       return { ok: false, failure: { kind: 'in-use', message: `Another process holds ${path}.` } };
     };
     this.#actions.act(`lock ${path}`, 'read', lock, (outcome) => {
-      // The old holder still has an operation in flight, so retry until it is completely gone.
+      // The previous holder has exited but still has a disk operation in flight, so retry until that has
+      // finished.
       if (isDying) this.lock(path, done);
       else done(outcome);
     });

@@ -5,7 +5,7 @@ import { FileContent } from './content.ts';
 type Edit =
   | { readonly kind: 'write'; readonly position: number; readonly bytes: Uint8Array }
   | { readonly kind: 'truncate'; readonly length: number }
-  /** Persists only the new length, without the data that caused it. */
+  /** Persists only the file's new length, without the data that extended it. */
   | { readonly kind: 'extend'; readonly length: number };
 
 interface Change {
@@ -57,7 +57,7 @@ export class FileNode {
     this.#add({ kind: 'truncate', length });
   }
 
-  /** Makes one change durable, whatever becomes of those before it. */
+  /** Makes one change durable, regardless of whether earlier changes are. */
   settle(order: number): void {
     const change = this.#pending.find((each) => each.order === order);
     if (change !== undefined) change.settled = true;
@@ -95,7 +95,8 @@ export class FileNode {
   }
 
   powerCut(prng: Prng): void {
-    // Half the time a clean prefix survives, as in a journal. Otherwise each change is torn independently.
+    // Half the time an intact prefix of the pending changes survives, as on a journalling file system.
+    // Otherwise each change is torn independently.
     const whole = prng.chance(0.5) ? prng.below(this.#pending.length + 1) : -1;
     this.#pending.forEach(({ edit, settled }, index) => {
       if (settled || index < whole) apply(this.#durable, edit);
@@ -196,7 +197,7 @@ function tornEdits(edit: Edit, contentLength: number, prng: Prng): Edit[] {
     from = to;
   }
 
-  // The length is metadata of its own: it may arrive without the bytes, which then read as zeros.
+  // The file length is separate metadata, so it may be persisted without the bytes, which then read as zeros.
   if (length < end && prng.chance(0.2)) torn.push({ kind: 'extend', length: end });
   return torn;
 }

@@ -18,7 +18,7 @@ import type { EndpointServices, PostEvent } from './wire.ts';
  * Invariant: after the `closed` event, the program gets no other event.
  */
 export class TcpEndpoint {
-  /** The program's handlers; on the accepting side they come later than the connection. */
+  /** The program's handlers. On the accepting side they are attached after the connection exists. */
   #user: ConnectionHandlers | undefined;
   #post: PostEvent | undefined;
   readonly #wire: EndpointServices;
@@ -36,7 +36,10 @@ export class TcpEndpoint {
   #peerWindowBytes: number = limits.receiveBytesMax;
   readonly #retransmitTimer: RetransmitTimer;
   #equalAcks = 0;
-  /** Everything sent up to here may have been lost, so each new acknowledgement triggers a retransmission. */
+  /**
+   * The end of loss recovery. Data sent up to this position may have been lost, so each new acknowledgement
+   * below it triggers a retransmission.
+   */
   #recoverTo = 0;
 
   constructor(wire: EndpointServices, initiator: boolean) {
@@ -220,7 +223,8 @@ export class TcpEndpoint {
       acknowledged,
       Math.min(limits.segmentBytesMax, sent - acknowledged),
     );
-    // The end flag is included only if it was sent before, because it may have been written since.
+    // A retransmission includes the end-of-stream flag only if that was already sent, because the program may
+    // have ended the stream since the first transmission.
     this.#send('data', acknowledged, bytes, end && acknowledged + bytes.byteLength < sent);
   }
 

@@ -69,7 +69,8 @@ export class ReceiveQueue {
     const known = this.#expected - position;
     if (known > bytes.byteLength) return;
     if (known < bytes.byteLength) {
-      // A copy: the sender's array may be sent again, and the receiver may change its own.
+      // Copy the bytes, because the sender may retransmit its array and the receiver may modify the one it
+      // gets.
       const fresh = bytes.slice(known);
       this.#unread.push(fresh);
       this.#unreadBytes += fresh.byteLength;

@@ -8,8 +8,7 @@ export class RetransmitTimer {
   readonly #tryAgain: () => void;
   readonly #giveUp: () => void;
   /**
-   * The timer stays armed during progress and is postponed if it fires early, which is cheaper than a new
-   * one.
+   * Progress does not reset this timer. Instead it is rescheduled if it fires too early, which is cheaper.
    */
   #timer: ScheduledEvent | undefined;
   #waiting = false;
@@ -32,7 +31,7 @@ export class RetransmitTimer {
     if (this.#timer === undefined) this.#arm(this.#waitMs);
   }
 
-  /** Any packet shows that the peer is alive. */
+  /** Records that a packet has arrived, which shows that the peer is alive. */
   heard(): void {
     this.#heardMs = this.#wire.nowMs();
   }

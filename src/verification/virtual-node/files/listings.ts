@@ -32,7 +32,9 @@ export function patchListings(patches: Patches): void {
   replace(fs.promises, 'opendir', () => async (path, options) => openFolder(path, options));
 }
 
-/** Finds real files only, and none that the program has written. */
+/**
+ * This finds only files on the real file system, not those that the program has written in the simulation.
+ */
 function glob(pattern: string, options: { readonly cwd?: string | URL } = {}): unknown[] {
   const { cwd: given = '.' } = options;
   const cwd = resolve(process.cwd(), given instanceof URL ? fileURLToPath(given) : given);

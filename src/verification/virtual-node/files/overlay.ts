@@ -7,7 +7,9 @@ import { dirname, join, parse, sep } from 'node:path';
  */
 export class Overlay {
   readonly #changed: string;
-  /** Has an empty file for each real file or folder that the program has removed. */
+  /**
+   * The folder of whiteouts: it has an empty file for each real file or folder that the program has removed.
+   */
   readonly #removed: string;
 
   constructor(scratchFolder: string) {

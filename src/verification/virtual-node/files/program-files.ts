@@ -21,7 +21,10 @@ const functions: readonly (readonly [uses: readonly Use[], names: string])[] = [
   [['remove', 'write'], 'rename'],
   [[], 'close fchmod fchown fdatasync fstat fsync ftruncate futimes read readv write writev'],
 ];
-/** A symbolic link in the scratch folder could lead a write back to a real file. */
+/**
+ * These functions are refused, because a symbolic link in the scratch folder could redirect a write to a real
+ * file.
+ */
 const refused = ['cp', 'symlink', 'mkdtempDisposable'];
 const returnsPath = ['mkdir', 'mkdtemp', 'realpath'];
 const passesBufferBack = ['read', 'readv', 'write', 'writev'];
@@ -97,7 +100,7 @@ function carryOut(process: VirtualProcess, name: string, uses: readonly Use[], a
     const isRead = uses[index] === 'read' || (uses[index] === 'open' && opensToRead(name, second));
     return isRead ? overlay.toRead(each) : overlay.toWrite(each);
   });
-  // The descriptor may have been closed at the end of the run, and be another's by now.
+  // The file descriptor may have been closed at the end of the run, and since been reused for another file.
   if (typeof first === 'number' && process.universe.isOver) return 0;
   const result = real(...mapped);
 

@@ -8,10 +8,13 @@ import { currentProcess, runIn, type VirtualProcess } from '../process.ts';
 import { cached } from './compile.ts';
 import { shallowCopy } from './scope.ts';
 
-/** Native code with one of these symbols could reach real data, and nothing here could stop it. */
+/** Matches symbols that let a native addon access real data, which the simulation could not intercept. */
 const dataAccess =
   /\0_?(connect|uv_tcp_connect|PQconnect\w+|sqlite3_open\w*|duckdb_open\w*|rd_kafka_new)\0/;
-/** These take their salt as an argument, and are slow on purpose, so each result is computed once. */
+/**
+ * Matches password-hashing addons. They are slow by design and take their salt as an argument, so their
+ * results are cached.
+ */
 const passwordHashes = /[\\/]node_modules[\\/](bcrypt|argon2)[\\/]/;
 
 const addons = new Map<string, unknown>();

@@ -29,7 +29,10 @@ const removed: Readonly<Record<string, object>> = {
   },
 };
 
-/** One thread's view of Node's modules. A package that patches one, as graceful-fs does, patches a copy. */
+/**
+ * One thread's view of Node's built-in modules. A package that monkey-patches one, as graceful-fs does,
+ * patches only a copy.
+ */
 export class Builtins {
   readonly #thread: Thread;
   readonly #modules: Map<string, unknown>;
@@ -69,7 +72,10 @@ export class Builtins {
   }
 }
 
-/** A `process` with its own listeners. That of a program also has its own output, and no parent. */
+/**
+ * Creates a `process` object with its own listeners. For a standalone program it also has its own output and
+ * no parent channel.
+ */
 function ownProcess(thread: Thread): NodeJS.Process {
   const own = shallowCopy(process);
   const define = (name: string, value: unknown): void => {

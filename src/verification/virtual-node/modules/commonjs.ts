@@ -87,7 +87,7 @@ export class Scripts {
       _load: this.#load.bind(this),
       createRequire: (from: string | URL) =>
         this.#requireFor(new Module(String(from).startsWith('file:') ? fileURLToPath(from) : String(from))),
-      // Hooks would apply to the real process, and not to this loader.
+      // Loader hooks are ignored, because they would apply to the real process and not to this loader.
       register() {},
       registerHooks: () => ({ deregister() {} }),
     });
@@ -140,7 +140,7 @@ export class Scripts {
   }
 
   #evaluate(module: ScriptModule, file: string): void {
-    // A transpiler, such as ts-node, replaces this method to get the file's text.
+    // A transpiler, such as ts-node, overrides `_compile` to receive the file's source text.
     if (Object.hasOwn(module, '_compile')) {
       module._compile(process.getBuiltinModule('fs').readFileSync(file, 'utf8'), file);
       return;

@@ -71,7 +71,7 @@ function compileModule(filename: string, code: string): CompiledModule {
     // Imports are looked up at each use, because they can change or be part of a cycle.
     requests.some(({ imports }) => imports.length > 0) ? 'with ($imports)' : '',
     `return (${hasTopLevelAwait ? 'async' : ''} function* ($declare) { 'use strict';`,
-    // The `yield` lets a cycle see the module's functions before its body runs.
+    // The `yield` lets modules in an import cycle see this module's hoisted functions before its body runs.
     `$declare([${getters}]); yield;`,
   ];
   const text = `${head.join(' ')}\n${body}\n})`;

@@ -38,7 +38,10 @@ export function namespaceOf(getters: Iterable<readonly [string, Getter]>): Names
   return namespace;
 }
 
-/** The ES modules of one thread. A module's functions exist before its body runs, as cycles need. */
+/**
+ * The ES modules of one thread. A module's functions are hoisted before its body runs, as import cycles
+ * require.
+ */
 export class EsModules {
   mainFile: string | undefined;
   readonly #host: EsModuleHost;
@@ -100,7 +103,7 @@ export class EsModules {
     return exports;
   }
 
-  /** The export is looked for at its first use. */
+  /** Returns a getter that resolves the export lazily, on first use. */
   #getter(id: ModuleId, name: string): Getter {
     if (name === '*') return () => this.namespace(id);
     let get: Getter | undefined;

@@ -19,7 +19,10 @@ import type { ModuleId } from './toolchain.ts';
 
 const platformFolder = fileURLToPath(platformUrl);
 const fixture = /[\\/]testing[\\/]fixtures[\\/]/;
-/** Objects of these packages pass between a service and Holdfast, so both must use one copy. */
+/**
+ * Matches the packages whose objects pass between a service and Holdfast, so that both must use the same
+ * copy.
+ */
 const platformPackage =
   /[\\/]node_modules[\\/](holdfast|zod|kysely|fastify|undici|pg|jose|ws|@bufbuild|@connectrpc)[\\/].*[jt]s$/;
 const threadStream = /[\\/]node_modules[\\/]thread-stream[\\/]index\.js$/;
@@ -144,7 +147,8 @@ export class Modules {
   #argumentsFor(file: string): unknown[] {
     const load = async (specifier: unknown): Promise<Namespace> =>
       this.#import(importedId(String(specifier), file));
-    // Libraries hide `import()` from compilers in the text of a function.
+    // Some libraries hide `import()` from compilers inside a string of code, so evaluated code is rewritten
+    // too.
     const evaluate = (code: string): unknown =>
       new Function(names.import, `return ${code.replaceAll(/\bimport\(/g, () => `${names.import}(`)}`)(
         load,

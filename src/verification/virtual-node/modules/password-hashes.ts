@@ -12,7 +12,10 @@ const cheapArgon2 = { memoryCost: 2_048, timeCost: 2, parallelism: 1 };
 const fewRounds = (rounds: unknown = bcryptRoundsMin): unknown =>
   typeof rounds === 'number' ? bcryptRoundsMin : rounds;
 
-/** With a salt of the caller's, the result may be a key, which must not change. */
+/**
+ * The cost is not lowered if the caller supplies a salt, because the result may then be a derived key, which
+ * must not change.
+ */
 const cheapOptions = (options: unknown): unknown =>
   Object(options).salt ? options : { ...Object(options), ...cheapArgon2 };
 

@@ -46,7 +46,10 @@ export function createScope(thread: Thread, process: unknown, console: unknown):
   return scopeNames.map((name) => own[name]);
 }
 
-/** A global is also read by its bare name, so the real one must give each thread its own value. */
+/**
+ * Code can also read a global by its bare name, so the property on the real global object must return each
+ * thread's own value.
+ */
 function redirect(key: PropertyKey): void {
   if (typeof key !== 'string' || scopeNames.some((name) => name === key)) return;
   const before = Object.getOwnPropertyDescriptor(globalThis, key);

@@ -1,6 +1,6 @@
 import { findSourceMap, SourceMap, type SourceOrigin } from 'node:module';
 
-// Node maps the stack frames only of modules that it has loaded itself.
+// Matches an inline source map. Node applies source maps only to modules that it has loaded itself.
 
 const inlineMap = /\/\/# sourceMappingURL=data:application\/json;base64,([\w+/=]+)\s*$/;
 const frame = /(?<=\(|at (?:async )?)((?:\/|[A-Z]:\\)[^\n]*?):(\d+):(\d+)(?=\)?$)/gm;
@@ -18,7 +18,7 @@ export function mapStackFrames(file: string, code: string): void {
 
 const formatStack = Error.prepareStackTrace;
 
-/** Needed in each seed, whose end restores the function that was there at its start. */
+/** Call this for each seed, because the end of a seed restores the stack trace formatter from its start. */
 export function useSourceMaps(): void {
   if (maps.size > 0 && Error.prepareStackTrace === formatStack) Error.prepareStackTrace = formatMappedStack;
 }

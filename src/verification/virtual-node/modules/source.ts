@@ -33,7 +33,10 @@ type Edit = readonly [start: number, end: number, text: string];
 
 const nameOf = (node: Identifier | Literal): string => ('name' in node ? node.name : String(node.value));
 
-/** Parsing is slow, and most scripts mention `import(` only in comments. */
+/**
+ * A quick pre-check for `import(` outside comments. Parsing is slow, and most scripts mention it only in
+ * comments.
+ */
 const mayImport = /^(?![ \t]*(?:\*|\/\/|\/\*\*)).*\bimport\s*\(/m;
 
 /** Returns a CommonJS file with its `import()` calls redirected. */
@@ -110,13 +113,14 @@ function editOf(node: AnyNode, code: string): Edit | undefined {
   const name = callee.type === 'Identifier' ? callee.name : '';
   const text = (): string => code.slice(callee.end, node.end);
   if (name === 'Function' && /\bimport\(/.test(text())) return [callee.start, callee.end, names.function];
-  // Any other `eval` may use the variables around it.
+  // Only an `eval` of an `import()` call is rewritten, because any other `eval` may use the variables in its
+  // scope.
   if (name === 'eval' && /^\(\s*.import\(\\?['"]/.test(text()))
     return [callee.start, callee.end, names.eval];
   return undefined;
 }
 
-/** What an edit removes is filled with spaces. */
+/** Applies the edits, padding removed text with spaces so that positions do not move. */
 function applyEdits(code: string, edits: readonly Edit[]): string {
   let result = '';
   let offset = 0;

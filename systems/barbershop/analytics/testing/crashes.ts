@@ -45,7 +45,10 @@ export async function runWithKills(
   return kills;
 }
 
-/** Checks the report against the record, before and after a rebuild, and the warehouse for secrets. */
+/**
+ * Checks the report against the workload's own record, before and after a rebuild, and checks that the
+ * warehouse holds no confidential strings.
+ */
 export async function expectExactFigures(
   shop: Barbershop,
   admin: DemoClient,

@@ -10,7 +10,9 @@ export interface SeededChat {
   readonly messages: readonly ExportedRows['messages'][];
 }
 
-/** Invents chats within 2025, each the same for the same id. Either side writes with equal probability. */
+/**
+ * Generates chats within 2025, deterministically from their ids. Either member writes with equal probability.
+ */
 export function* inventChats(
   firstId: number,
   count: number,

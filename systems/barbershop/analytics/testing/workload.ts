@@ -18,7 +18,7 @@ type Listed = {
 };
 type Stored = { seq: number; user_id: number; at: string; text: string };
 
-/** Random use of the barbershop, with a record of it. Each step survives lost responses. */
+/** A random workload that records what it does. Each step tolerates lost responses. */
 export class Workload {
   readonly facts = emptyBatch();
   readonly barbers: DemoClient[] = [];
@@ -162,8 +162,8 @@ export class Workload {
 }
 
 /**
- * Ignores the errors that a retry gets if its first attempt has taken effect. The final comparison checks the
- * effect.
+ * Ignores the errors that a retry gets if its first attempt has already taken effect. The final comparison
+ * verifies that effect.
  */
 async function unlessGone(request: Promise<unknown>): Promise<void> {
   await request.catch((error: Error) => {

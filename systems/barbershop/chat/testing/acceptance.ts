@@ -150,7 +150,8 @@ export function chatAcceptance(name: string, newPlace: () => Promise<TestPlace>)
       for (const id of ['2', '5', '5']) again.say('sent again', id);
       again.say('the last', 'last');
       await again.hears('the last');
-      // 2 is repeated because the client may not know that it was stored. 5 was just delivered.
+      // Message 2 is repeated because the client may not know that it was stored. Message 5 was just
+      // delivered.
       expect(again.messages.map(({ seq }) => seq)).toEqual([4, 5, 2, 6]);
       const later = chat.connect(0, identifier, ben?.headers);
       await later.hears('has joined');

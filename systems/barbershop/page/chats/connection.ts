@@ -38,7 +38,7 @@ export class Connection {
     if (this.isOpen) this.#socket?.send(JSON.stringify(frame));
   }
 
-  /** Reconnects now, because a dead connection would take minutes to time out. */
+  /** Reconnects immediately, because a dead connection would take minutes to time out. */
   readonly #restart = (): void => {
     this.#delayMs = limits.reconnectMs;
     this.drop();

@@ -92,7 +92,7 @@ export class Conversation {
       const messages = [...older, ...this.talk.value.messages];
       this.#change({ messages, hasOlder: older.length === limits.historyCount });
     } catch {
-      // The older messages are requested again if the user keeps scrolling.
+      // A failure is ignored, because the older messages are requested again if the user keeps scrolling.
     } finally {
       this.#isLoadingOlder = false;
     }

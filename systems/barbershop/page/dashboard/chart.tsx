@@ -7,7 +7,7 @@ type Days = BarberReport['days'];
 
 export interface Series {
   readonly report: BarberReport;
-  /** Chooses the colour and the dashes. */
+  /** The series' index, which selects its colour and dash pattern. */
   readonly slot: number;
 }
 

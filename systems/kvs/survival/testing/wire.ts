@@ -1,6 +1,7 @@
 /**
- * What replicas send each other, written by hand as an attacker would: the store's own encoders would refuse
- * most of what is sent here. Numbers are LEB128, texts UTF-8 with their length, identities 8 bytes.
+ * Hand-written encoders for the messages between replicas, since the store's own encoders would refuse most
+ * of the invalid data that these tests send. Numbers are LEB128, strings are UTF-8 with their length, and ids
+ * are 8 bytes.
  */
 
 /** The numeric kinds of the messages between replicas. */

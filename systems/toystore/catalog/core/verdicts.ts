@@ -36,8 +36,8 @@ export class ReservationOutcomes {
   settle(below: number): void {
     if (below <= this.#settledBelow) return;
     this.#settledBelow = below;
-    // Stops at the first unsettled id. Ids arrive nearly in order, so an earlier one behind it is dropped
-    // soon after.
+    // Stop at the first unsettled id. Ids arrive nearly in order, so a settled id queued behind it is removed
+    // soon afterwards.
     for (const id of this.#byNumber.keys()) {
       if (id >= below) return;
       this.#byNumber.delete(id);

@@ -101,7 +101,7 @@ export class OrderBook implements StateMachine {
   }
 
   /**
-   * A log that restarts on wiped disks, or continues from a copy, must not reuse request ids, because the
+   * Request ids must not be reused after the log restarts on wiped disks or from a backup, because the
    * catalog would treat them as already handled. So an id is based on the intent's timestamp (`offset`), or
    * on its log position if the clock stalls or goes back.
    */

@@ -2,9 +2,9 @@ import { limits } from '../limits.ts';
 import type { Purchase } from './purchase.ts';
 
 /**
- * Queues requests to the catalog, and limits their concurrency. After a failure it pauses, sends one, and
- * then one more with each success (TCP's slow start). Reservations go before releases, but not indefinitely,
- * because the catalog must remember every request since the oldest unreleased one.
+ * Queues requests to the catalog, and limits their concurrency. After a failure it pauses, then restarts with
+ * one request and allows one more with each success, like TCP's slow start. Reservations go before releases,
+ * but not indefinitely, because the catalog must remember every request since the oldest unreleased one.
  */
 export class CatalogQueue {
   readonly #takes = new Set<Purchase>();

@@ -5,10 +5,10 @@ import { type IdempotencyDigest, keyBytes } from './commands.ts';
 const { pageOrders } = limits;
 
 /**
- * The keys of the latest orders: an open-addressed hash table (linear probing; Knuth, "The Art of Computer
- * Programming" 3, 6.4) of order numbers, beside the keys themselves in pages. A key is a digest, so its first
- * digits are as good as any hash of it. The table doubles when it is half full: 24 to 32 bytes an order; a
- * Map of texts takes four times as much.
+ * The idempotency keys of the latest orders. An open-addressed hash table (linear probing; Knuth, "The Art of
+ * Computer Programming" 3, 6.4) holds order numbers, and the keys themselves are stored in pages. A key is
+ * already a digest, so its first digits serve as its hash. The table doubles when it is half full. This takes
+ * 24 to 32 bytes per order, a quarter of what a Map of strings takes.
  */
 export class OrderKeys {
   readonly #keysKept: number;

@@ -35,8 +35,9 @@ const version = 1;
 const { pageOrders, partRecords } = limits;
 
 /**
- * The parts of a snapshot, each built on demand: the head, the names, the requests, and a part for each page
- * of orders. Nothing of it changes meanwhile: requests are replaced, orders only added.
+ * Returns the parts of a snapshot, each built on demand: the head, the names, the requests, and one part for
+ * each page of orders. The contents cannot change meanwhile, because requests are replaced rather than
+ * mutated, and orders are only appended.
  */
 export function snapshotParts(contents: BookContents): () => Uint8Array | undefined {
   const parts = partsOf(contents);

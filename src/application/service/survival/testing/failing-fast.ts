@@ -48,8 +48,8 @@ export async function fastFailureScenario({ delayMs, lastsMs, perS }: FailingFas
 }
 
 /**
- * The same with responses so slow that the failing instance would keep being chosen despite its failure
- * penalty, so it is ejected. Then it is healed.
+ * Like `fastFailureScenario`, but successful responses are so slow that the failing instance would still be
+ * chosen despite its failure penalty. It is therefore ejected, and then healed.
  */
 export async function ejectionAndRecoveryScenario({ delayMs, perS }: Omit<FailingFastOptions, 'lastsMs'>) {
   const fleet = await Fleet.start(3, respondingWith(200, delayMs));

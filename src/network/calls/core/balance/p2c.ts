@@ -26,8 +26,8 @@ export class PowerOfTwoChoices implements Balancer {
     const second = this.#draw(candidates, nowMs, first);
     const one = must(candidates[first], 'candidate');
     const two = must(candidates[second], 'candidate');
-    // The first draw is already weighted. With few candidates the second is not, so its score must be better
-    // by the factor by which its effective weight is smaller.
+    // The first candidate was drawn by weight, but with few candidates the second effectively was not. So a
+    // second candidate with a lower effective weight must have a proportionally better score to win.
     const handicap = Math.min(1, two.appetite(nowMs) / one.appetite(nowMs));
     return two.score(nowMs) < one.score(nowMs) * handicap ? two : one;
   }

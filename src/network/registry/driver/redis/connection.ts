@@ -103,8 +103,8 @@ export class RedisConnection {
       (error) => {
         const failure = this.#failure ?? redisFailure(error, address.shown);
         fail(failure);
-        // A demoted primary keeps its connections, while the address leads to its successor. Commands that
-        // are still in flight get no cause: their outcome is unknown.
+        // Close the connection to a demoted primary: it would stay open, although the address now leads to
+        // the new primary. Commands in flight fail without a cause, because their outcome is unknown.
         if (failure.isNotPrimary) this.#end(new RedisFailure(failure.message));
       },
     );

@@ -51,7 +51,8 @@ export class ChangeFeed {
       const from = revision();
       const changes = from === undefined ? undefined : await leases.follow(connection, from);
       if (changes !== undefined && this.#link.state === connection) onChanges(changes);
-      // Changes that the mirror cannot apply would be returned again at once, so wait for its reload.
+      // Wait for the mirror to reload, because changes that it cannot apply would otherwise be fetched again
+      // in a busy loop.
       if (changes?.length !== 0 && revision() === from) await after(host.clock, limits.tickMs);
     }
   }

@@ -16,11 +16,11 @@ export interface ScriptSettings {
   readonly historyMax: number;
   readonly massExpiryHoldMs: number;
   readonly massExpiryRecoverMs: number;
-  /** Lua that puts the time into `now`, in whole milliseconds. */
+  /** Lua code that sets the variable `now` to the current time in whole milliseconds. */
   readonly clock: string;
 }
 
-/** Redis' own clock, so that registries whose clocks differ agree. */
+/** Reads Redis' own clock, so that registries agree on the time even if their clocks differ. */
 export const redisClock = `
 local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)`;

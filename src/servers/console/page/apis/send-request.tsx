@@ -10,7 +10,7 @@ interface SendRequestProps {
   readonly operations: readonly OperationSummary[];
 }
 
-/** Sends one of a service's operations from a form that its input schema yields. */
+/** A form, generated from an operation's input schema, that sends a request to the service. */
 export function SendRequest({ service, operations }: SendRequestProps) {
   const [name, setName] = useState<string>();
   const sendable = operations.filter((each) => each.request !== undefined);

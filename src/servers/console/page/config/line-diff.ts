@@ -1,6 +1,6 @@
 /** A line of two texts that are compared. */
 export interface DiffLine {
-  /** was: only in the earlier one; is: only in the later one. */
+  /** `was` marks a line that is only in the earlier text, and `is` one that is only in the later text. */
   readonly kind: 'same' | 'was' | 'is';
   readonly text: string;
   /** The line number in the later text, from 1, or undefined for a removed line. */

@@ -8,7 +8,10 @@ export interface DrillProgress {
   readonly system: string;
   readonly startedMs: number;
   readonly lastMs: number;
-  /** The charts end with the last sample, as checks are not load. A short drill's axis has space to grow. */
+  /**
+   * The charts end at the last sample, because the checks that follow generate no load. For a short drill the
+   * axis extends further.
+   */
   readonly chartedToMs: number;
   readonly phase: DrillPhase;
   readonly isOver: boolean;
@@ -17,7 +20,7 @@ export interface DrillProgress {
   readonly isLeftBroken: boolean;
   readonly marks: readonly ChartAnnotation[];
   readonly timesMs: readonly number[];
-  /** Null where no operation completed: its latency is known only when it does. */
+  /** The highest latency of each sample, or null if no operation completed in it. */
   readonly slowestMs: readonly (number | null)[];
   readonly responsesPerS: readonly number[];
   readonly errorsPerS: readonly number[];

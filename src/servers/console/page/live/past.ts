@@ -51,7 +51,7 @@ export async function loadHistory(): Promise<void> {
   backfillHistory(await requestConsole<Partial<RecentHistory>>('/api/past').catch(() => ({})));
 }
 
-/** Replaces the page's history with the console's, for the period that this covers. */
+/** Replaces the browser's history with the console server's, for the period that the server's covers. */
 export function backfillHistory({ atMs: firstMs, tables, deltas }: Partial<RecentHistory>): void {
   if (firstMs === undefined || tables === undefined || deltas === undefined) return;
   const since = moments;

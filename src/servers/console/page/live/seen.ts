@@ -1,8 +1,8 @@
 import { observableValue } from './cell.ts';
 
 /**
- * Whether the page is visible. A browser has six HTTP/1.1 connections for all tabs of a console, which
- * background tabs would soon exhaust if they kept theirs open.
+ * Whether the page is visible. Hidden tabs close their connections, because a browser allows only six
+ * HTTP/1.1 connections for all tabs of a console.
  */
 export const isPageVisible = observableValue(!document.hidden);
 

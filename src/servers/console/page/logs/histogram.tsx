@@ -4,7 +4,10 @@ import type { LogLevelName } from '../../../collector/records.ts';
 import { formatCount } from '../parts/format.ts';
 import { cssColourReader, Plot } from '../parts/plot.tsx';
 
-/** Each layer is drawn over the previous one. The most severe is lowest, where a small count is visible. */
+/**
+ * Each layer is drawn over the previous one. The most severe level is at the bottom, where even a small count
+ * is visible.
+ */
 const layers: readonly (readonly [colour: string, levels: readonly LogLevelName[]])[] = [
   ['shoal', ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'unset']],
   ['poor', ['fatal', 'error', 'warn']],

@@ -39,7 +39,7 @@ export function formatTimeOfDay(atMs: number, withSeconds = true): string {
   return time.slice(0, withSeconds ? 8 : 5);
 }
 
-/** `4 s`, `12 min`, `3 h` */
+/** Formats an age, such as `4 s`, `12 min` or `3 h`. */
 export function formatAge(ms: number): string {
   const seconds = Math.max(0, Math.round(ms / 1_000));
   if (seconds < 60) return `${seconds} s`;

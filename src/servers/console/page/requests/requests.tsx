@@ -35,7 +35,7 @@ function Latest() {
     given.get(name),
   );
   const filter = new URLSearchParams({ limit: String(limits.traces) });
-  // The platform's lease renewals alone would fill the list.
+  // The platform's own servers are excluded, because their lease renewals alone would fill the list.
   const services = userServicesOf(useShownInstances());
   const showsAll = !!given.get('platform');
   if (service) filter.set('service', service);

@@ -27,7 +27,7 @@ export function databaseServersOf(
     const readsOf = ({ instance, protocol }: InstanceRow): number => {
       const now = protocol[`db.reads ${name}`] ?? 0;
       const before = earlier[instance]?.protocol[`db.reads ${name}`] ?? now;
-      // The count begins again when an instance restarts.
+      // A lower count means that the instance has restarted and its counter was reset.
       return now >= before ? now - before : now;
     };
     const lagS = highest('db.replica_lag_seconds');

@@ -9,7 +9,10 @@ import {
   versionVectorOf,
 } from './replicas.ts';
 
-/** A write that one replica had this long ago, and another still lacks, is no longer in flight. */
+/**
+ * A write counts as missing, rather than in flight, if one replica had it this long ago and another still
+ * lacks it.
+ */
 const inFlightMs = 2_000;
 /** How far back to search for the latest full snapshot before that time. */
 const lookBackMs = 20_000;

@@ -17,7 +17,7 @@ const colourOf = ({ data }: ServiceNode): string => colours[serviceHealthOf(data
 /** Space for the outline of a node at the edge of the map. */
 const margin = 4;
 
-/** React Flow is an editor by default. Here a box is a link, and nothing else. */
+/** Disables React Flow's editing features, so that a node acts only as a link. */
 const readOnly = {
   nodesDraggable: false,
   nodesConnectable: false,
@@ -97,7 +97,8 @@ function graphOf({ tables, atMs }: ConsoleSnapshot, chosen: string | undefined, 
         isChosen: service === chosen,
         calls: callsBy.get(service) ?? [],
       };
-      // Without `measured` every box would be measured again each second, and lose its lines meanwhile.
+      // Without `measured`, React Flow would measure every node again each second, and its edges would
+      // disappear meanwhile.
       return { id: service, type: 'service', position: { x, y }, ...size, measured: size, data };
     });
   const edges = layout.edges.map((placed): CallEdge => {

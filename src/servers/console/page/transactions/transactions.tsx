@@ -13,7 +13,9 @@ import { ResolveTransactionForm } from './resolve.tsx';
 
 const states = ['stuck', 'running', 'waiting', 'compensating', 'committed', 'aborted', 'abandoned'];
 
-/** A lock of a healthy transaction is gone within milliseconds. */
+/**
+ * Only locks older than this are shown, because a healthy transaction releases its locks within milliseconds.
+ */
 const lockAgeMsMin = 3_000;
 
 /** The transactions of all coordinators, stuck ones first, and the steps of the chosen one. */

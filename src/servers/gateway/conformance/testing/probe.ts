@@ -56,7 +56,7 @@ export async function probe(subject: Subject, sent: string | readonly string[]):
   const final = status.filter((each) => each >= 200);
   const next = isAnswered ? 'answered' : connection.isClosed ? 'closed' : 'waits';
   connection.socket.destroy();
-  // After this request, everything that the subject forwarded has arrived.
+  // Send one more request as a barrier: once it completes, everything that the subject forwarded has arrived.
   await ask(subject);
   return {
     status: isAnswered ? final.slice(0, -1) : final,

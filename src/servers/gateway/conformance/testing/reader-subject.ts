@@ -41,7 +41,7 @@ function serve(socket: Socket, heard: ReceivedRequest[]): void {
   };
   socket.on('error', () => socket.destroy());
   socket.on('data', (bytes: Buffer) => {
-    // It goes on reading until the other side has closed: a reset would destroy the response.
+    // Keep reading until the client has closed, because a reset could discard the response.
     if (isLast) return;
     stream.take(bytes);
     while (!isLast && answered < stream.whole) serveOne(stream.messages[answered++] as Message);

@@ -47,7 +47,7 @@ export class GatewayMemory {
   async warmUp(): Promise<void> {
     for (let left = 200; left > 0; left--) await this.#gateway.ask('GET', '/status');
     this.#before = this.#read('VmRSS');
-    // The peak counts from here (proc(5), clear_refs).
+    // Reset the kernel's peak memory counter (proc(5), clear_refs).
     writeFileSync(`/proc/${this.#gateway.pid}/clear_refs`, '5');
   }
 

@@ -171,10 +171,10 @@ export class PostgresCluster implements TestPlace {
     const settings = [
       "listen_addresses = '127.0.0.1'",
       "unix_socket_directories = ''",
-      // Processes are killed here, never the machine.
+      // Durability is not needed, because tests kill only processes, never the machine.
       'fsync = off',
       'shared_buffers = 16MB',
-      // A killed server would leave its segments in /dev/shm.
+      // Use files, because a killed server would leave its shared memory segments in /dev/shm.
       'dynamic_shared_memory_type = mmap',
       'wal_keep_size = 256MB',
       'wal_retrieve_retry_interval = 100ms',

@@ -11,7 +11,7 @@ function journal(term: number, log: string): readonly LogRecord[] {
   ];
 }
 
-/** The point that each follower illustrates. */
+/** The point that each follower illustrates, for the commentary. */
 const lessons: Readonly<Record<string, string>> = {
   a: 'a lacks an entry. It says where its log ends, and gets what is behind that.',
   b: 'b lacks seven. They come in one go.',

@@ -4,7 +4,7 @@ import { code } from '../operation.ts';
 import type { HistoryColumns } from '../recorder.ts';
 
 export interface DecodedOperation {
-  /** A stand-in represents the unknown delete that a read saw. */
+  /** A `stand-in` is a placeholder for the unknown delete that an empty read saw. */
   readonly type: 'put' | 'delete' | 'read' | 'stand-in';
   readonly isAcknowledged: boolean;
   readonly key: number;
@@ -12,7 +12,7 @@ export interface DecodedOperation {
   readonly before: readonly number[];
 }
 
-/** Sources of a read that saw no write. */
+/** The values of `source` for a read that saw no write. */
 export const initial = -1;
 export const unreportedDelete = -2;
 
@@ -20,7 +20,7 @@ export interface DecodedHistory {
   readonly operations: readonly DecodedOperation[];
   /** For each read, the write that it saw, or one of the negative constants above. */
   readonly source: readonly number[];
-  /** Every value read was written, to that key; final states are equal. */
+  /** Whether every value that was read was written to the same key, and all final states are equal. */
   readonly isWellFormed: boolean;
 }
 

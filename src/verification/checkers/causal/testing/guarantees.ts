@@ -6,8 +6,8 @@ import { happensBefore } from './reference.ts';
 import type { Relation } from './relation.ts';
 
 /**
- * Which guarantees are broken by reads that return what was overwritten in their past, by the definitions
- * (Terry et al., 1994). Shares nothing with the checker but the history.
+ * A reference implementation of the session guarantees (Terry et al., 1994). It finds those that are violated
+ * by reads of a value overwritten in their causal past, and shares only the history with the checker.
  */
 export class SessionGuarantees {
   readonly #recorded: readonly RecordedOperation[];

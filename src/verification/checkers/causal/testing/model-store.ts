@@ -7,7 +7,7 @@ export interface ModelStoreOptions {
   readonly sessions: number;
   readonly replicas: number;
   readonly keys: number;
-  /** Shares of the operations; the others are gets. */
+  /** The fractions of operations that are puts and deletes. The rest are gets. */
   readonly putShare: number;
   readonly deleteShare: number;
   /** The fraction of writes whose response is lost. */
@@ -33,7 +33,7 @@ interface Version {
 interface Replica {
   readonly applied: number[];
   readonly versions: Map<number, Version>;
-  /** Its own writes, in order. */
+  /** This replica's own writes, in order. */
   readonly log: Version[];
   stampMax: number;
 }

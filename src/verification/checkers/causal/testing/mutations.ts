@@ -16,7 +16,7 @@ export interface Mutation {
 
 type Put = Extract<CausalOperation, { type: 'put' }>;
 
-/** A read that returns an older value, which breaks nothing but one guarantee. */
+/** A mutation in which a read returns an older value, and so violates exactly one guarantee. */
 function stale(name: string, kind: ViolationKind): Mutation {
   return {
     name,
@@ -37,7 +37,10 @@ function stale(name: string, kind: ViolationKind): Mutation {
   };
 }
 
-/** A read that finds nothing, though a value is in its past and the key was never deleted. */
+/**
+ * A mutation in which a read finds nothing, although a value is in its causal past and the key was never
+ * deleted.
+ */
 function lost(name: string, kind: ViolationKind): Mutation {
   return {
     name,

@@ -1,7 +1,7 @@
 import { unreachable } from '../../../../foundation/std/index.ts';
 import { CausalHistory, type CausalOperation } from '../history.ts';
 
-/** One operation of a history, as it can be changed. */
+/** One operation of a history, in a form that mutations can edit. */
 export interface RecordedOperation {
   /** The name of the session, or of the replica for a final state. */
   readonly session: string;

@@ -18,7 +18,8 @@ import { Relation } from './relation.ts';
 export function isCausal(history: CausalHistory): boolean {
   const { operations, source, isWellFormed } = decodeHistory(history);
   const tryFrom = (first: number, chosen: readonly number[]): boolean => {
-    // A history that is inconsistent with some reads unresolved stays inconsistent.
+    // Prune the search: if the history is already inconsistent, no choice for the remaining reads can repair
+    // it.
     if (!isConsistent({ operations, source: chosen })) return false;
     const read = [...chosen.keys()].find(
       (each) => each >= first && isUntold({ operations, source: chosen }, each),
@@ -30,7 +31,10 @@ export function isCausal(history: CausalHistory): boolean {
   return isWellFormed && tryFrom(0, source);
 }
 
-/** Whether the checker should accept the history. It infers only forced choices: see absent.ts. */
+/**
+ * Whether the checker should accept the history. The checker infers which delete a read saw only if there is
+ * a single candidate; see absent.ts.
+ */
 export function isAcceptedByReference(history: CausalHistory): boolean {
   const { operations, isWellFormed } = decodeHistory(history);
   const source = isWellFormed ? resolveReadSources(history) : undefined;
@@ -72,7 +76,7 @@ function isConsistent({ operations, source }: SourcedHistory): boolean {
     for (const write of writesBefore(operations, past, read)) {
       if (write === saw) continue;
       if (saw === initial) return false;
-      // A stand-in may represent the very delete that was seen.
+      // A stand-in is not ordered before a delete that a read saw, because it may represent that same delete.
       if (operations[write]?.type === 'stand-in' && operations[saw]?.type !== 'put') continue;
       order.add(write, saw);
     }

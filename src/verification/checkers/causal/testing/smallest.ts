@@ -12,9 +12,9 @@ import { isCausal } from './reference.ts';
 export type ViolationCategory = 'circular' | 'lost' | 'overwritten' | 'conflict';
 
 /**
- * The smallest number of operations that are wrong by themselves in this way, by trying all sets of them: no
- * counter-example can be smaller. For short histories without final states, whose gets report which delete
- * they saw.
+ * Returns the size of the smallest subset of operations that has this category of violation, by trying all
+ * subsets. No counter-example can be smaller. The history must be short and have no final states, and its
+ * gets must report which delete they saw.
  */
 export function smallestViolationSize(
   operations: readonly RecordedOperation[],

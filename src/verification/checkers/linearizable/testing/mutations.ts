@@ -82,7 +82,7 @@ function missing<Input, Output>(
   };
 }
 
-/** An operation that is called and returns before the other is called. */
+/** A mutation that moves one operation earlier, so that it returns before the other is called. */
 function early<Input, Output>(
   name: string,
   isMeant: (one: TimedOperation<Input, Output>, other: TimedOperation<Input, Output>) => boolean,

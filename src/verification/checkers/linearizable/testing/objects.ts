@@ -30,7 +30,7 @@ export class AtomicRegister implements AtomicObject<RegisterInput, RegisterOutpu
   }
 }
 
-/** A store of some keys, in which every value is written once. */
+/** A key-value store with a few keys, in which every written value is unique. */
 export class AtomicStore implements AtomicObject<KeyValueInput, RegisterOutput> {
   readonly #keys: number;
   readonly #values = new Map<string, RegisterValue>();

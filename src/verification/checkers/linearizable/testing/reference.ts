@@ -2,9 +2,9 @@ import type { Model } from '../model.ts';
 import type { TimedOperation } from '../operation.ts';
 
 /**
- * Linearizability by its definition, for small histories of one part: tries every order of the operations in
- * which none comes after one that was called when it had returned already, with and without those that have
- * no response. Shares nothing with the checker but the model's steps.
+ * A brute-force check of linearizability, for small histories of one part. It tries every order that respects
+ * real time, with and without the operations that have no response. It shares only the model's steps with the
+ * checker.
  */
 export function isLinearizable<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -7,8 +7,9 @@ type LogInput = { readonly append: string } | { readonly read: number } | 'how m
 type Output = number | string | null;
 
 /**
- * The reference definition: the replicas are identical and consecutively numbered, and the history is
- * linearizable for an object that can only grow into their contents and has done so by the end.
+ * The reference definition of a valid history. The replicas must be identical and consecutively numbered. The
+ * history must be linearizable for a log whose only valid appends lead to the replicas' final contents, and
+ * that has reached them by the end.
  */
 export function isValidLogHistory({ appends, reads, finals }: LogHistory, firstNumber = 0): boolean {
   const [first, ...others] = finals.map(({ entries }) => JSON.stringify(entries));

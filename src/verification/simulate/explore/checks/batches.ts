@@ -12,18 +12,20 @@ import type { Observation, PassedPoint } from '../observation.ts';
 import { passesDeadline, scheduleApproach, scheduleRun } from '../timers.ts';
 import { type Allowed, type Check, differingTables, nameOf, placeOf } from './check.ts';
 
-/** A call that overlaps a batch: a schedule or an export, which takes up the rows that such calls write. */
+/**
+ * A race between a call and a batch: a schedule or an export that processes the rows that such calls write.
+ */
 interface BatchRace {
   readonly held: Call;
   readonly point: PassedPoint;
   /** The index of the schedule, if the batch is one. */
   readonly schedule: number | undefined;
-  /** A later run of the batch, which should take up what the first one has left. */
+  /** A later run of the batch, which should process the rows that the first run missed. */
   readonly nextBatch: Call;
 }
 
 export interface BatchCheck {
-  /** Equal for checks that do the same with a call of the same behaviour. */
+  /** A deduplication key, equal for identical checks on calls with the same behaviour. */
   readonly key: string;
   readonly point: PassedPoint;
   readonly check: Check;
@@ -31,7 +33,10 @@ export interface BatchCheck {
 
 const lowerBound = /\s>=?\s|\sbetween\s/i;
 
-/** Whether a call may keep a cursor: it reads and writes a table that the writer does not write. */
+/**
+ * Whether a call may be an export with a stored cursor: it reads and writes a table that the writer does not
+ * write.
+ */
 function mayExport({ call, alone }: Candidate, writer: Candidate): boolean {
   const read = tablesAt(alone.points.filter(({ kind }) => kind === 'read'));
   const sources = writtenTablesOf(writer.alone);
@@ -39,7 +44,10 @@ function mayExport({ call, alone }: Candidate, writer: Candidate): boolean {
   return !call.operation.isTimer && hasCursor && !writer.alone.points.some(isHandoff);
 }
 
-/** Returns the checks in which the writer overlaps the other call, if that is a batch of its rows. */
+/**
+ * Returns the checks that race the writer with the other call, if that call is a batch that processes the
+ * writer's rows.
+ */
 export function overlapsBatch(writer: Candidate, other: Candidate, scheduleCount: number): BatchCheck[] {
   const { call: held, alone } = writer;
   const isSchedule = movesClock(other.call) && !passesDeadline(other.call);
@@ -67,8 +75,9 @@ export function overlapsBatch(writer: Candidate, other: Candidate, scheduleCount
 }
 
 /**
- * Checks that after a batch that overlapped a call, the next batch leaves the rows of some serial order. A
- * call that is held before its commit is overtaken by a second one, whose row may move a cursor past its own.
+ * Checks that when a batch overlaps a call, the next batch catches up, so that the rows match some serial
+ * order. The call is paused before its commit while a second call overtakes it, whose row may advance the
+ * batch's cursor past the first call's row.
  */
 const catchesUp =
   (race: BatchRace): Check =>
@@ -83,7 +92,8 @@ const catchesUp =
     const found = await state.observe(async (trial) => {
       for (const call of approach(limits.overlapLeadMs)) await trial.send(call, 0);
       trial.plan(point, async (process, { label }) => {
-        // SQLite has one writer at a time, so there the transaction begins late instead.
+        // SQLite allows one writer at a time, so the transaction is rolled back and retried later, instead of
+        // paused with its lock held.
         if (point.isExclusive) trial.run.world.forcedFailure = 'rollback';
         trial.tell(process, `holds ${held.operation.name} ${label}`);
         for (const call of overtaking)

@@ -9,7 +9,7 @@ export type Allowed = readonly (readonly [label: string, observation: Observatio
 
 export interface Violation {
   readonly check: CheckName;
-  /** Tells distinct findings of one check apart: an operation, and perhaps tables. */
+  /** Distinguishes the findings of one check. It names an operation, and sometimes tables. */
   readonly subject: string;
   readonly title: string;
   readonly calls: readonly Call[];
@@ -17,7 +17,10 @@ export interface Violation {
   readonly allowed: Allowed;
 }
 
-/** Runs trials from a state. It is run again from other states, to confirm and to shorten a finding. */
+/**
+ * A check runs trials from a state. It is run again from other states, to confirm a finding and to shrink its
+ * history.
+ */
 export type Check = (state: State) => Promise<Violation | undefined>;
 
 export const nameOf = ({ operation }: Call): string =>

@@ -52,11 +52,14 @@ export const survivesStall =
     };
   };
 
-/** A fault that interrupts a call, whose caller sends it again if it cannot tell the outcome. */
+/** A fault that interrupts a call. The caller retries the call if it cannot tell the outcome. */
 export interface Interruption {
   readonly call: Call;
   readonly point: PassedPoint;
-  /** `caller` crashes the instance that got the call, while another service works for it. */
+  /**
+   * The kind of fault. `caller` crashes the instance that received the call while it is waiting for another
+   * service.
+   */
   readonly fault: 'crash' | 'caller' | 'rollback' | 'lost' | '500';
 }
 
@@ -68,7 +71,10 @@ const faultTexts = {
   500: 'was refused with 500',
 } as const;
 
-/** After a fault, recovery and a retry, the tables are those of running the call once or twice. */
+/**
+ * Checks that after a fault, recovery and a retry, the tables match those from running the call once or
+ * twice.
+ */
 export const recovers =
   (interruption: Interruption): Check =>
   async (state) => {
@@ -165,28 +171,33 @@ async function interrupt(
     return hasLeftRows ? { ...violation, check: 'outside' } : undefined;
   }
 
-  // A caller that was told of a failure, or that the work is pending, expects no complete effect.
+  // A caller that was told that the call failed or is pending does not expect its full effect.
   if (!isRetried && comparison.response(call, found) !== comparison.response(call, once)) return undefined;
 
   if (!matches.some(([, other]) => isComplete(comparison, found, other, once)))
     return isOutside ? undefined : { ...violation, check: 'crash' };
 
-  // Only a transaction that runs again can repeat a request when nothing has been committed or sent again.
+  // If there was no retry and no earlier commit, only a rerun of the transaction can have repeated the
+  // request.
   const earlier = found.points.slice(0, found.points.indexOf(found.struck));
   const isInTransaction =
     fault === 'rollback' && !isRetried && !earlier.some(({ kind }) => kind === 'commit');
   return repeatedRequest(comparison, violation, matches, isInTransaction);
 }
 
-/** Whether an outside request comes after one commit that hands work off, and one that takes it up. */
+/**
+ * Whether an outside request is sent by background work: it follows one commit that enqueues work and one
+ * that claims it.
+ */
 function sendsInBackground({ points }: Observation): boolean {
   const earlier = points.slice(0, points.findLastIndex(({ kind }) => kind === 'request') + 1);
   return earlier.filter((point) => point.phase === 'after' && isHandoff(point)).length > 1;
 }
 
 /**
- * Whether a trial has all the delayed jobs and outside requests of an undisturbed one. For a call that has
- * run twice, a handler may make a request once if it is a best-effort message, or names nothing new.
+ * Whether a trial has all the delayed jobs and outside requests of a run without faults. If the call ran
+ * twice, its handler may still send a request only once, provided that it is a best-effort message or refers
+ * to no new row.
  */
 function isComplete(
   comparison: Comparison,
@@ -219,7 +230,8 @@ function isTakenForSuccess(
   const pays = ({ outside }: Observation): boolean =>
     outside.some(({ request }) => movesMoney.test(request));
   const rows = comparison.rows(once);
-  // An application may leave both cases pending, for a webhook or a later job to resolve.
+  // Report this only if the rows claim success. An application may leave both outcomes pending, for a webhook
+  // or a later job to resolve.
   const saysDone = /"(paid|sent|succe|complete|done|refunded|captured|confirmed|settled)/i.test(
     rows
       .filter(({ sign }) => sign === '+')
@@ -261,7 +273,8 @@ async function isTakenForRefusal(
     await trial.call(call);
     await trial.wait(waitMs);
   });
-  // An application may treat both cases as pending, for a person or a webhook to resolve.
+  // Report this only if the application claims a failure. It may treat both outcomes as pending, for a person
+  // or a webhook to resolve.
   const saysFailed = /fail|declin|reject|refus|cancel/i.test(
     leavesOf([found.replies, found.added])
       .map(({ value }) => value)
@@ -300,7 +313,8 @@ function repeatedRequest(
     );
   const repeated = groups.filter((group) => group.length > 1 && exceeds(group, matches));
   const doesHarm = (group: readonly OutsideEffect[]): boolean => {
-    // A provider that recognizes a repeated order by its content responds as it did the first time.
+    // Identical responses mean that the provider deduplicated the order by its content. Different ones mean
+    // that it created two.
     const hasCreatedTwo = new Set(group.map(({ response }) => jsonOf(response))).size > 1;
     return group.every(
       ({ host, request, key }) =>

@@ -15,10 +15,13 @@ const isThrottled = ({ replies }: Observation): boolean =>
 /** A cache that expires within this time is taken to be deliberate. */
 const cachePatienceMs = [0, limits.carefulQuietMs, limits.sessionMsMax];
 
-/** The first wait lets timers run, and the second only moves the wall clocks. */
+/**
+ * The waits for a cache entry to expire. The first lets timers run, and the second only moves the wall
+ * clocks.
+ */
 const expiryWaitsMs = [limits.sessionMsMax, 2 * 3_600_000];
 
-/** A call has the same result on both instances, also after `change` has run on the first. */
+/** Checks that a call has the same result on both instances, even after `change` has run on the first. */
 export const instancesAgree =
   (call: Call, change?: Call): Check =>
   async (state) => {
@@ -53,7 +56,8 @@ export const instancesAgree =
 export const cacheSeparates =
   (earlier: Call, read: Call): Check =>
   async (state) => {
-    // Each is read twice, because a response may say whether it comes from the cache.
+    // Each read is sent twice and the second response is compared, because a response may say whether it came
+    // from the cache.
     const lastResponseOf = (observation: Observation): string =>
       state.comparison.response(read, observation, -1);
     const own = await state.serial(read, read);
@@ -76,8 +80,8 @@ export const cacheSeparates =
   };
 
 /**
- * A read that was cached before a change shows that change, at the latest when the entry has expired. A
- * cache that no change invalidates may be meant to lag, so that is only a warning.
+ * Checks that a cached read reflects a later change, at the latest when the cache entry expires. If no change
+ * ever invalidates the cache, the staleness may be intended, so that is only a warning.
  */
 export const cacheIsInvalidated =
   (read: Call, change: Call, followsOthers: boolean): Check =>
@@ -104,7 +108,7 @@ export const cacheIsInvalidated =
     return violation;
   };
 
-/** A read that overlaps a change does not leave its old result in a cache. */
+/** Checks that a read that overlaps a change does not leave its stale result in a cache. */
 export const cacheFollows =
   (read: Call, change: Call, point: PassedPoint): Check =>
   async (state) => {

@@ -38,7 +38,7 @@ const signsOut = /(sign|log).?(out|off)/i;
 const singleUse = /reveal|burn|consume|dequeue|secret/i;
 const secretField = /token|secret|password|ciphertext|jwt/i;
 
-/** Locks in Redis commonly last for up to 30 s. */
+/** A stall that outlasts typical Redis locks, which commonly expire within 30 s. */
 const redisLockStallMs = 31_000;
 
 const redisPoints = ({ points }: Observation): number =>
@@ -90,7 +90,8 @@ function overlap(
 
   return state.observe((trial) => {
     trial.plan(point, async (process, { label }) => {
-      // A transaction that is rolled back and repeated later is like one that begins late, and has no locks.
+      // Roll the transaction back before pausing it, so that it holds no locks. Its retry then acts like a
+      // transaction that began late.
       if (point.kind === 'commit' && point.phase === 'before') trial.run.world.forcedFailure = 'rollback';
       trial.tell(process, `holds ${held.operation.name} ${label}`);
       await trial.sleep(stallMs);
@@ -135,7 +136,8 @@ async function judge(
   if (heldGaveWay) allowed.push(['only the other call', serial.otherAlone]);
   if (heldGaveWay && otherGaveWay) allowed.push(['neither call', await state.serial()]);
 
-  // After a long stall only rows are compared: no lease can stop its stalled holder from sending a request.
+  // After a long stall, outside requests are not compared, because no lease can stop its stalled holder from
+  // sending one.
   const part = stallMs > 0 ? 'rows' : 'changes';
   const hasLoser = heldGaveWay || otherGaveWay;
   const isSignedOut = wouldBeSignedOut(race, serial);
@@ -185,8 +187,8 @@ function respondSerially(
 }
 
 /**
- * Whether two calls that exclude each other were both accepted, and one has overwritten the other, or both
- * have received what may be handed out once.
+ * Whether two mutually exclusive calls both succeeded: one overwrote the other, or both received something
+ * that may be handed out only once.
  */
 function haveBothWon(
   comparison: Comparison,
@@ -211,14 +213,14 @@ function haveBothWon(
   return receives(race.held, 0, heldAlone) && receives(race.other, 1, otherAlone);
 }
 
-/** Whether a response has a secret, or is the content that a call uses up. */
+/** Whether a response contains a secret, or content that the operation may return only once. */
 function handsOut({ operation }: Call, reply: Reply | undefined): boolean {
   const texts = leavesOf(reply?.body).filter(({ value }) => typeof value === 'string');
   const usesUp = singleUse.test(operation.name.split('.').at(-1) ?? '');
   return texts.some((leaf) => usesUp || secretField.test(fieldsOf(leaf).at(-1) ?? ''));
 }
 
-/** Whether the held call would have been refused as unauthenticated, had it come after the other. */
+/** Whether the paused call would have been refused as unauthenticated, had it come after the other. */
 const wouldBeSignedOut = ({ held }: Race, { otherFirst }: SerialResults): boolean =>
   held.caller !== undefined && otherFirst.replies[1]?.status === 401;
 
@@ -248,9 +250,9 @@ function gaveWay(
 }
 
 /**
- * Whether background work took the concurrent call into account. A job, consumer or saga step runs in its own
- * transaction, so another call may run before it. That is a bug only if it then writes the same as without
- * that call.
+ * Whether background work took the concurrent call into account. A job, consumer or saga step has its own
+ * transaction, so another call may run before it. That is a bug only if the work then writes what it would
+ * have written without that call.
  */
 function hasAdapted(
   comparison: Comparison,
@@ -279,8 +281,8 @@ function hasAdapted(
 }
 
 /**
- * Whether the loser of a race had nothing to undo, and its only write has changed the row that the winner
- * wrote, as a failed refresh does that marks the renewed token as revoked.
+ * Whether the loser of a race damaged the winner's result: it had nothing to undo, and its only write changed
+ * the row that the winner wrote. An example is a failed refresh that marks the renewed token as revoked.
  */
 function hasSpoiled(found: Observation, winner: Observation, tables: readonly string[]): boolean {
   const effectCountOf = ({ points, outside }: Observation): number =>

@@ -19,7 +19,7 @@ export const succeeds =
     return { check: 'error', subject: call.operation.name, title, calls, found, allowed: [] };
   };
 
-/** A call that is declared idempotent does not change the tables each time that it is delivered. */
+/** Checks that a call that is declared idempotent does not change the tables again on each delivery. */
 export const repeatsSafely =
   (call: Call): Check =>
   async (state) => {
@@ -41,7 +41,7 @@ export const repeatsSafely =
     };
   };
 
-/** A duplicate of an idempotent POST that arrives after a later call does not undo that call. */
+/** Checks that a duplicate of an idempotent POST that arrives after a later call does not undo that call. */
 export const ignoresLateDuplicate =
   (call: Call, later: Call): Check =>
   async (state) => {
@@ -59,7 +59,7 @@ export const ignoresLateDuplicate =
     };
   };
 
-/** An acknowledged write is not dropped because its instance's clock is behind. */
+/** Checks that an acknowledged write is not dropped because its instance's clock is behind. */
 export const survivesClockError =
   (first: Call, second: Call): Check =>
   async (state) => {
@@ -93,7 +93,7 @@ export const survivesClockError =
 
 const ownerColumn = /^(user|owner|author|creat(or|ed_?by)|customer|account|tenant)(_?id)?$/i;
 
-/** One user does not rewrite or delete, by its id, a row that another has created. */
+/** Checks that a user cannot overwrite or delete another user's row by its id. */
 export const respectsOwner =
   (call: Call): Check =>
   async (state) => {
@@ -116,7 +116,7 @@ export const respectsOwner =
       );
       const owner = creation?.call.caller?.name;
       const after = found.added[table]?.find((each) => each[key] === row[key]);
-      // Anyone may advance a counter, such as that of likes.
+      // Advancing a counter, such as a count of likes, is not a rewrite, because any user may do it.
       const isRewritten = (name: string): boolean =>
         after?.[name] !== row[name] && (typeof row[name] !== 'number' || given.has(after?.[name]));
       if (owner === undefined || owner === call.caller.name || (after && !columns.some(isRewritten)))

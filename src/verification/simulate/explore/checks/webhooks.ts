@@ -6,7 +6,10 @@ import { subtract } from '../observation.ts';
 import { type Check, differingTables, nameOf } from './check.ts';
 import { repeatsSafely } from './undisturbed.ts';
 
-/** An event without an id of its own is identified by what it reports. */
+/**
+ * Matches the id field of an event's subject, such as a payment. It identifies an event that has no id of its
+ * own.
+ */
 const subjectIdField = /^(message|transaction|payment|charge)_?id$/i;
 const orderField =
   /^((event_?)?(created|updated|occurred|sent|time(stamp)?)(_?at)?(_?ms)?|seq(uence)?(_?number)?|version)$/i;
@@ -14,7 +17,7 @@ const logTable =
   /log|event|deliver|audit|history|inbox|hook|callback|notification|receipt|request|attempt|outbox/i;
 const minuteMs = 60_000;
 
-/** The input of a program's operation has the body under that name. */
+/** Returns the request body. The operations of a standalone program keep it in the input's `body` field. */
 const bodyOf = ({ input }: Call): Record<string, unknown> => Object(Object(input).body ?? input);
 
 function withBody(call: Call, fields: Record<string, unknown>): Call {
@@ -35,8 +38,8 @@ export function deliversEvent(call: Call): boolean {
 }
 
 /**
- * Providers deliver an event at least once, so a webhook does not change the tables at each delivery. It may
- * add a row to a log of deliveries.
+ * Providers deliver events at least once, so this checks that a repeated delivery does not change the tables
+ * again. It may add a row to a delivery log.
  */
 export const takesEventOnce =
   (call: Call): Check =>
@@ -58,7 +61,10 @@ function laterThan(value: unknown): unknown {
   return Number.isNaN(timeMs) ? undefined : new Date(timeMs + minuteMs).toISOString();
 }
 
-/** Makes a call an event that has happened after `older`. Returns undefined if events have no order. */
+/**
+ * Returns a copy of the call whose event is newer than that of `older`, or undefined if the events carry no
+ * order.
+ */
 function asNewer(call: Call, older: Call): Call | undefined {
   const body = bodyOf(older);
   const idField = idFieldOf(older, eventIdField) ?? '';
@@ -74,8 +80,8 @@ function asNewer(call: Call, older: Call): Call | undefined {
 }
 
 /**
- * Providers deliver events in any order. If events carry their time or a sequence number, an older one that
- * arrives late does not set a row back.
+ * Providers deliver events in any order. If events carry a time or a sequence number, this checks that an
+ * older event that arrives late does not revert a row.
  */
 export const takesEventsInOrder =
   (older: Call, other: Call): Check =>
@@ -88,7 +94,8 @@ export const takesEventsInOrder =
     const found = await state.serial(newer, older);
     if (![...inOrder.replies, ...found.replies].every(isSuccess)) return undefined;
 
-    // The order matters only where the older event has overwritten all that the newer one wrote to a row.
+    // Returns the rows that the calls updated. Order matters only where the older event overwrites everything
+    // that the newer one wrote to a row.
     const overwrittenOf = async (...calls: Call[]): Promise<Change[]> => {
       const observation = await state.serial(...calls);
       const rows = comparison.rows(observation, { ignoresCounters: true });

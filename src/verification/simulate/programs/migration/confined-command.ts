@@ -22,7 +22,9 @@ interface Launch {
 }
 
 const refusedExitCode = 86;
-/** The database host that the command is given. Outside a namespace, 127.0.0.1 could be a real server. */
+/**
+ * The database host that the command is given. Outside a network namespace, 127.0.0.1 could be a real server.
+ */
 const databaseHosts = { namespace: '127.0.0.1', interception: 'postgres.simulated' };
 
 /** The `--pid` namespace ensures that no process started by the command outlives it. */
@@ -82,7 +84,7 @@ function environmentOf({ env, workingFolder }: CommandConfinement, host: string)
     PGHOST: host,
     PGUSER: 'postgres',
     NODE_OPTIONS: undefined,
-    // Without this, package managers would wait for the network.
+    // Offline mode keeps package managers from waiting for the network.
     npm_config_offline: 'true',
     npm_config_update_notifier: 'false',
     CHECKPOINT_DISABLE: '1',

@@ -15,7 +15,7 @@ export class RequestSchemas {
     this.#document = document;
   }
 
-  /** Returns a reference, because a schema may contain itself. */
+  /** Converts a schema and returns a `$ref` to the result, because a schema may be recursive. */
   convert(given: unknown): JsonSchema {
     const schema = this.#document.part(given);
     let name = this.#names.get(schema);

@@ -74,7 +74,8 @@ function parseEntries(file: string): Entry[] {
   if (source.startsWith('PK'))
     refuseFile(file, 'is a zip archive. Unpack it, and name the .har file in it.');
 
-  // The parser's own message would quote the file, which has credentials in it.
+  // Parse errors are not passed on, because the parser's message would quote the file, which contains
+  // credentials.
   const json = parseIfJson(source);
   if (typeof json === 'string')
     refuseFile(file, 'is not a HAR file: it is not valid JSON. Save the recording again.');

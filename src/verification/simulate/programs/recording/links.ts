@@ -16,7 +16,7 @@ const identifying =
 const party = /^(from|to|source|target|sender|recipient|owner|assignee|parent|author|match)$/;
 const pageTag = /<(?:input|meta)\b[^>]*>/gi;
 
-/** Whether a value is random enough to be the same id or token wherever it occurs. */
+/** Whether a value looks so random that all its occurrences can be assumed to be the same id or token. */
 export const looksRandom = (value: unknown): value is string =>
   typeof value === 'string' && /^(?!\d{4}-\d\d-)(?=.*[\dA-Z])[^\s@]{16,}$/.test(value);
 
@@ -68,8 +68,8 @@ export class IssuedValueIndex {
   }
 
   /**
-   * Scores a response value as the source of a request's value. Small numbers occur everywhere, so field
-   * names decide. Zero rules it out.
+   * Scores a response value as the source of a request's value. Small numbers occur everywhere, so the field
+   * names decide. A score of zero rules it out.
    */
   #score(source: IssuedValue, wanted: readonly string[]): number {
     const { method, path } = (this.#exchanges[source.index] as RecordedExchange).request;

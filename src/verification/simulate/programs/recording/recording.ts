@@ -9,7 +9,7 @@ import { redactorOf } from './secrets.ts';
 
 const tokenField = /^((access|auth)_?)?token$|^jwt$/i;
 
-/** A recorded request whose path has been split into a pattern and the ids in it. */
+/** A recorded request whose path has been split into a route pattern and the ids in it. */
 interface RecordedRequest extends RecordedExchange {
   readonly operation: CallableOperation;
   /** For each path parameter: its recorded value, and the segment before it, such as `orders`. */

@@ -136,7 +136,8 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Shar
       await change(lost);
       await nodes.bringBack();
       expect(String(await Promise.all(lost.map((id) => nodes.inLast(id))))).toContain('"session":0');
-      // Until every instance has reconnected, the stale entries are out of reach and prove nothing.
+      // Wait until every instance has reconnected. Before that, the stale entries are unreachable and the
+      // test would prove nothing.
       const probe = { id: 999, firstName: 'P', lastName: 'P', userType: 'customer', session: 0 };
       const probes = ids.map((id) => `probe-${id}`);
       const reachable = async () => {
